@@ -1,7 +1,6 @@
 package io.barnabas.broker.tool;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -9,16 +8,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.tool.Distribution.Answer;
 import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.broker.tool.Distribution.BIN;
+import static io.barnabas.broker.tool.Distribution.awaitText;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,43 +30,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ScriptsIT {
 
-    private static final Path BIN = bin();
-
     @TempDir
     Path dir;
 
-    private record Answer(int code, String text) {}
-
-    private static Path bin() {
-        try (var found = Files.find(Path.of("target"), 4, (path, attributes) -> path.endsWith("bin/barnabas"))) {
-            return found.findFirst().orElseThrow().toAbsolutePath().getParent();
-        } catch (IOException e) {
-            throw new IllegalStateException("No unpacked distribution under target", e);
-        }
-    }
-
     private Answer run(Map<String, String> environment, Path script, String... args) throws Exception {
-        return run(
-                environment,
-                Stream.concat(Stream.of(script.toString()), Stream.of(args)).toList());
+        return Distribution.run(dir, environment, script, args);
     }
 
     private Answer run(Map<String, String> environment, List<String> command) throws Exception {
-        var output = dir.resolve("output");
-        var builder = new ProcessBuilder(command)
-                .directory(dir.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().putAll(environment);
-        var process = builder.start();
-        try {
-            assertTrue(process.waitFor(60, TimeUnit.SECONDS), "The script did not end in time");
-        } finally {
-            process.destroyForcibly();
-        }
-        return new Answer(process.exitValue(), Files.readString(output, StandardCharsets.UTF_8));
+        return Distribution.run(dir, environment, command);
     }
 
     @Test
@@ -343,14 +316,6 @@ class ScriptsIT {
             assertEquals(0, run(data, barnabas, "cluster", "stop").code());
         }
         assertEquals(1, run(data, barnabas, "cluster", "status").code(), "nobody answers");
-    }
-
-    private static void awaitText(Path file, String text) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!Files.exists(file) || !Files.readString(file).contains(text)) {
-            assertTrue(System.nanoTime() < deadline, () -> file + " never had: " + text);
-            Thread.sleep(50);
-        }
     }
 
     @Test

@@ -15,7 +15,8 @@ import joptsimple.OptionSet;
 /** Finds and runs the commands of {@code bin/barnabas} that talk to brokers. */
 public final class Commands {
     /** The first words of all commands. */
-    static final List<String> FAMILIES = List.of("topic", "produce", "consume", "group", "config", "completion");
+    static final List<String> FAMILIES =
+            List.of("topic", "produce", "consume", "group", "groups", "config", "completion");
 
     private Commands() {}
 
@@ -26,6 +27,7 @@ public final class Commands {
             case "produce" -> List.of(ProduceCommand.PRODUCE);
             case "consume" -> List.of(ConsumeCommand.CONSUME);
             case "group" -> GroupCommands.ALL;
+            case "groups" -> List.of(RebalancesCommand.GROUPS);
             case "config" -> ConfigCommands.ALL;
             case "completion" -> List.of(CompletionCommand.COMPLETION);
             default -> throw new IllegalArgumentException("There is no command " + word + ".");

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.util.Optional;
 
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -18,6 +19,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class RebalancesCommand {
     private static final String ADMIN = "admin";
+    private static final String GROUP = "group";
     private static final String LIMIT = "limit";
     private static final String DEFAULT_ADMIN = "http://127.0.0.1:9644";
     private static final int TIMEOUT_MS = 10_000;
@@ -27,7 +29,20 @@ final class RebalancesCommand {
             "[GROUP]",
             "Shows the latest rebalance of each group on a broker and its cause, or the last rebalances of one group.",
             RebalancesCommand::options,
-            RebalancesCommand::show);
+            call -> show(call, call.words().stream().findFirst()));
+
+    /** The same command as the first release spelled it. */
+    static final Command GROUPS = new Command(
+            "groups",
+            "",
+            "Shows the latest rebalance of each group on a broker, like \"barnabas group rebalances\".",
+            parser -> {
+                options(parser);
+                parser.accepts(GROUP, "shows the last rebalances of this group")
+                        .withRequiredArg()
+                        .describedAs("GROUP");
+            },
+            call -> show(call, last(call, GROUP)));
 
     private RebalancesCommand() {}
 
@@ -40,9 +55,8 @@ final class RebalancesCommand {
                 .describedAs("N");
     }
 
-    private static void show(Call call) throws IOException {
-        boolean one = !call.words().isEmpty();
-        if (one && call.has(LIMIT)) {
+    private static void show(Call call, Optional<String> group) throws IOException {
+        if (group.isPresent() && call.has(LIMIT)) {
             throw new IllegalArgumentException("--limit is for the list of groups, not for the rebalances of one.");
         }
         if (call.has(Call.SERVER) && !call.has(ADMIN)) {
@@ -50,11 +64,11 @@ final class RebalancesCommand {
                     "Clients cannot ask for rebalances, so --server does not help. Write --admin"
                             + " and the address of the broker's web page, which its log names.");
         }
-        String admin = call.value(ADMIN).orElse(DEFAULT_ADMIN);
-        String path = one
-                ? "/groups/" + escaped(call.words().get(0)) + "/rebalances"
+        String admin = last(call, ADMIN).orElse(DEFAULT_ADMIN);
+        String path = group.isPresent()
+                ? "/groups/" + escaped(group.get()) + "/rebalances"
                 : "/groups"
-                        + call.value(LIMIT)
+                        + last(call, LIMIT)
                                 .map(limit -> "?limit=" + escaped(limit))
                                 .orElse("");
         try {
@@ -65,6 +79,10 @@ final class RebalancesCommand {
                             + "). Check that the broker runs and that --admin is the address in its admin.listeners.",
                     e);
         }
+    }
+
+    private static Optional<String> last(Call call, String option) {
+        return call.values(option).stream().reduce((earlier, later) -> later);
     }
 
     private static String escaped(String text) {
