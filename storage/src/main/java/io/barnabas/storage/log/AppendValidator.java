@@ -62,7 +62,9 @@ final class AppendValidator {
         } catch (Rejection rejection) {
             return rejection.result(logStartOffset);
         } catch (OversizedRecordException e) {
-            return invalid(e.getMessage() + " (max.decompressed.message.bytes of topic partition " + partition + ").")
+            boolean isConfigured = config.maxDecompressedMessageBytes() < LogConfig.NO_DECOMPRESSED_LIMIT;
+            return invalid(e.getMessage() + " (" + (isConfigured ? "max.decompressed.message.bytes of " : "")
+                            + "topic partition " + partition + ").")
                     .result(logStartOffset);
         } catch (CorruptRecordsException e) {
             return invalid(e.getMessage() + ". No consumer could read this batch of topic partition " + partition
@@ -200,17 +202,20 @@ final class AppendValidator {
     private ByteBuffer assign(
             ByteBuffer offered, long nextOffset, int leaderEpoch, AppendOrigin origin, LogConfig config, long nowMs)
             throws Rejection {
-        boolean sequential = true;
         if (origin == AppendOrigin.CLIENT) {
             records.check(batch, config, nowMs);
-            sequential = records.offsetsSequential() || !batch.isCompressed();
         }
         var target = Recompression.target(batch, config);
         var bytes = offered;
-        if (target != batch.compression() || !sequential) {
+        if (target != batch.compression()) {
             bytes = rebuild(target, nextOffset, leaderEpoch, config, nowMs);
             batch.wrap(bytes, 0);
         } else {
+            if (origin == AppendOrigin.CLIENT && batch.isCompressed() && !records.offsetsSequential()) {
+                throw invalid("The records of a compressed batch for topic partition " + partition
+                        + " do not have the offset deltas 0, 1, 2 and so on, so consumers would skip records: check"
+                        + " the producer's client library.");
+            }
             batch.baseOffset(nextOffset);
             batch.partitionLeaderEpoch(leaderEpoch);
             stamp(origin, config, nowMs);

@@ -1,5 +1,6 @@
 package io.barnabas.storage.log;
 
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.OversizedRecordException;
 import io.barnabas.protocol.record.RecordBatch;
@@ -7,9 +8,7 @@ import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.TimestampType;
 
 /**
- * Builds a new batch if the producer's batch cannot be stored as it is. This happens if the topic's {@code
- * compression.type} is another codec, or if an old client has not numbered the records of a compressed batch from 0.
- * Stateless.
+ * Builds a new batch if the topic's {@code compression.type} is another codec than the producer's. Stateless.
  */
 final class Recompression {
     /** The heap that one record may take. Several threads may build a batch at the same time. */
@@ -27,9 +26,11 @@ final class Recompression {
      * Copies the records into a new batch at an offset. The offered batch does not change.
      *
      * @throws OversizedRecordException if a record does not fit into the memory
+     * @throws AppendValidator.Rejection if a record has a negative timestamp, which Kafka does not copy either
      */
     static RecordBatchBuilder rebuild(
-            RecordBatch batch, Compression target, long baseOffset, int leaderEpoch, LogConfig config, long nowMs) {
+            RecordBatch batch, Compression target, long baseOffset, int leaderEpoch, LogConfig config, long nowMs)
+            throws AppendValidator.Rejection {
         var builder = new RecordBatchBuilder()
                 .maxSize(config.maxMessageBytes())
                 .compression(target, level(target, config))
@@ -48,6 +49,12 @@ final class Recompression {
             while (cursor.advance()) {
                 cursor.limitHeap(MAX_HEAP_BYTES);
                 var record = cursor.record();
+                if (record.timestamp() < RecordBatch.NO_TIMESTAMP) {
+                    throw new AppendValidator.Rejection(
+                            ErrorCode.INVALID_RECORD,
+                            "Record " + cursor.index() + " has the negative timestamp " + record.timestamp()
+                                    + ", so the batch cannot be stored with the topic's compression.type.");
+                }
                 builder.append(record.timestamp(), record.key(), record.value(), record.headers());
             }
         }

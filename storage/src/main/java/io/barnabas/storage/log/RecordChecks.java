@@ -11,9 +11,9 @@ import io.barnabas.protocol.record.RecordCursor;
 import io.barnabas.protocol.record.TimestampType;
 
 /**
- * Checks the individual records of a batch. A compressed batch is decompressed only if its header cannot be trusted, or
- * if a rule needs the records (decisions/0001). Only the log's owner uses this class. All batches use the same object:
- * the results of a {@link #check} are valid until the next one.
+ * Checks the individual records of a batch. A compressed batch is decompressed for that, piece by piece
+ * (decisions/0001). Only the log's owner uses this class. All batches use the same object: the results of a {@link
+ * #check} are valid until the next one.
  */
 final class RecordChecks {
     /** More invalid records are only counted, because a small batch may contain millions of them. */
@@ -21,8 +21,6 @@ final class RecordChecks {
 
     private static final int SHOWN_ERRORS = 3;
     private static final int ALWAYS_ALLOWED_RECORDS = 1_000_000;
-    /** If a timestamp in the header is further than this from the clock, the records must be read to check theirs. */
-    private static final long BELIEVED_MS = 60_000;
 
     private final TopicPartition partition;
     private long maxTimestampMs;
@@ -35,37 +33,14 @@ final class RecordChecks {
         this.partition = partition;
     }
 
-    /** The largest timestamp: that of the records if they were read, otherwise the one in the header. */
+    /** The largest timestamp of the records. Many clients write a wrong one into the header. */
     long maxTimestampMs() {
         return maxTimestampMs;
     }
 
-    /** Whether the records have the offsets 0, 1, 2, … within their batch. True if the records were not read. */
+    /** Whether the records have the offsets 0, 1, 2, … within their batch. */
     boolean offsetsSequential() {
         return offsetsSequential;
-    }
-
-    /** Whether the records must be read because the header is not enough. */
-    private static boolean mustWalk(RecordBatch batch, LogConfig config, long nowMs) {
-        return !batch.isCompressed()
-                || config.compact()
-                || config.maxDecompressedMessageBytes() < LogConfig.NO_DECOMPRESSED_LIMIT
-                || batch.timestampType() == TimestampType.LOG_APPEND_TIME
-                || config.timestampType() == TimestampType.CREATE_TIME && !hasBelievableTimes(batch, config, nowMs)
-                || !batch.hasCommonFraming();
-    }
-
-    /**
-     * Whether the timestamps in the header can be trusted. Many clients write no largest timestamp, or a wrong one. If
-     * both timestamps in the header are close to the clock, those of the records are too.
-     */
-    private static boolean hasBelievableTimes(RecordBatch batch, LogConfig config, long nowMs) {
-        long first = batch.baseTimestamp();
-        long largest = batch.maxTimestamp();
-        return config.timestampBeforeMaxMs() == Long.MAX_VALUE
-                && first >= nowMs - BELIEVED_MS
-                && first <= largest
-                && largest <= nowMs + Math.min(BELIEVED_MS, config.timestampAfterMaxMs());
     }
 
     /**
@@ -88,20 +63,15 @@ final class RecordChecks {
 
     /** @throws io.barnabas.protocol.record.CorruptRecordsException if the records do not match the header */
     void check(RecordBatch batch, LogConfig config, long nowMs) throws AppendValidator.Rejection {
-        maxTimestampMs = batch.maxTimestamp();
-        offsetsSequential = true;
+        maxTimestampMs = RecordBatch.NO_TIMESTAMP;
         errors = null;
         errorCount = 0;
         timestampError = false;
-        if (!mustWalk(batch, config, nowMs)) {
-            return;
-        }
         try (var record = batch.walk()) {
             if (batch.isCompressed()) {
                 record.refuseAbove(config.maxDecompressedMessageBytes());
                 record.limitTotal(maxContentBytes(batch));
             }
-            maxTimestampMs = RecordBatch.NO_TIMESTAMP;
             while (record.advance()) {
                 check(record, batch, config, nowMs);
                 maxTimestampMs = Math.max(maxTimestampMs, record.timestamp());

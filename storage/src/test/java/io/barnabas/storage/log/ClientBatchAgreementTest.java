@@ -64,6 +64,8 @@ class ClientBatchAgreementTest {
             nowMs / 1_000,
             nowMs * 1_000,
             nowMs - 3_001,
+            nowMs - 3_000,
+            nowMs,
             nowMs - 2 * HOUR_MS,
             nowMs + HOUR_MS / 2,
             nowMs + 2 * HOUR_MS,
@@ -95,6 +97,8 @@ class ClientBatchAgreementTest {
             all.put("count " + count, batch -> batch.putInt(COUNT_AT, count));
             all.put("last offset delta " + count, batch -> batch.putInt(LAST_OFFSET_DELTA_AT, count));
         }
+        all.put("one record too many", batch -> batch.putInt(COUNT_AT, 4).putInt(LAST_OFFSET_DELTA_AT, 3));
+        all.put("one record too few", batch -> batch.putInt(COUNT_AT, 2).putInt(LAST_OFFSET_DELTA_AT, 1));
         all.put("producer without epoch and sequence", batch -> batch.putLong(PRODUCER_ID_AT, 7));
         all.put("producer without epoch", batch -> batch.putLong(PRODUCER_ID_AT, 8)
                 .putInt(BASE_SEQUENCE_AT, 0));
@@ -163,31 +167,6 @@ class ClientBatchAgreementTest {
                 "Cannot decompress the records: Not in GZIP format. No consumer could read this batch of topic partition"
                         + " topic-0: check the producer's client library and its compression.",
                 rejected.message());
-        store.abandon();
-    }
-
-    /**
-     * This difference saves us from decompressing the batch: Kafka corrects the first of these headers and rejects the
-     * other two batches.
-     */
-    @Test
-    void timestampsCloseToTheClockAreTrusted() throws Exception {
-        var store = StoredLogs.open(new RealDisk(), LogConfig.DEFAULTS, directory);
-        var log = store.create(StoredLogs.partition(0), LogConfig.DEFAULTS);
-        Map<String, Consumer<ByteBuffer>> lies = Map.of(
-                "the first timestamp instead of the largest",
-                batch -> batch.putLong(MAX_TIMESTAMP_AT, batch.getLong(BASE_TIMESTAMP_AT)),
-                "one record too many",
-                batch -> batch.putInt(COUNT_AT, 4).putInt(LAST_OFFSET_DELTA_AT, 3),
-                "damage inside a block",
-                batch -> batch.put(batch.limit() - 20, (byte) ~batch.get(batch.limit() - 20)));
-        for (var lie : lies.entrySet()) {
-            var batch = batch(Compression.lz4().build());
-            lie.getValue().accept(batch);
-            seal(batch);
-            var stored = hex(batch);
-            assertEquals(stored.substring(20), ours(log, batch).substring(20), lie.getKey());
-        }
         store.abandon();
     }
 

@@ -81,7 +81,7 @@ class DecompressionLimitsTest {
 
     /** It is rejected anyway, and could take gigabytes. */
     @Test
-    void aBatchThatIsTooLargeIsNotBuilt() {
+    void aBatchThatIsTooLargeIsNotBuilt() throws AppendValidator.Rejection {
         var batch = new RecordBatch()
                 .wrap(compressed().append(NOW, null, new byte[2 << 20]).build(), 0);
         var rebuilt = Recompression.rebuild(batch, Compression.NONE, 0, 5, LogConfig.DEFAULTS, NOW);

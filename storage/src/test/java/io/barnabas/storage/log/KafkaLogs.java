@@ -135,7 +135,11 @@ public final class KafkaLogs implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
-        scheduler.shutdown();
+    public void close() {
+        try {
+            scheduler.shutdown();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -11,6 +11,9 @@ abstract class BlockInputStream extends InputStream {
 
     private boolean ended;
 
+    /** For the current block. */
+    final Scratch decompressed = new Scratch();
+
     /** The next block, possibly empty; null at the end. Valid until the next call. */
     abstract ByteBuffer nextBlock() throws IOException;
 
@@ -24,6 +27,19 @@ abstract class BlockInputStream extends InputStream {
             }
         }
         return !ended;
+    }
+
+    /**
+     * Returns the next bytes without copying them; null at the end. They are valid until this stream is used again or
+     * closed.
+     */
+    final ByteBuffer readBlock() throws IOException {
+        if (!more()) {
+            return null;
+        }
+        var rest = block.slice();
+        block.position(block.limit());
+        return rest;
     }
 
     @Override
@@ -47,6 +63,12 @@ abstract class BlockInputStream extends InputStream {
     @Override
     public final int available() {
         return block.remaining();
+    }
+
+    @Override
+    public void close() throws IOException {
+        ended = true;
+        decompressed.close();
     }
 
     static IOException truncated(String codec) {

@@ -18,7 +18,7 @@ import net.jpountz.xxhash.XXHashFactory;
 final class Lz4Frames extends BlockInputStream {
     private static final int MAGIC = 0x184D2204;
     private static final int UNCOMPRESSED = 0x80000000;
-    static final int MAX_RATIO = 256;
+    private static final int MAX_RATIO = 256;
     private static final LZ4SafeDecompressor DECOMPRESSOR =
             LZ4Factory.fastestInstance().safeDecompressor();
     private static final XXHash32 HASH = XXHashFactory.fastestInstance().hash32();
@@ -27,7 +27,6 @@ final class Lz4Frames extends BlockInputStream {
     private final int maxBlockSizeBytes;
     private final boolean blockChecksums;
     private final boolean contentChecksum;
-    private ByteBuffer out = ByteBuffer.allocate(0);
 
     Lz4Frames(ByteBuffer compressed) throws IOException {
         in = compressed.slice().order(ByteOrder.LITTLE_ENDIAN);
@@ -73,27 +72,6 @@ final class Lz4Frames extends BlockInputStream {
         }
     }
 
-    /**
-     * Whether the data consists of at least one block and the end mark. Decompresses nothing. This object cannot be
-     * read afterwards.
-     */
-    boolean isWhole() {
-        int firstBlock = in.position();
-        int checksumBytes = blockChecksums ? Integer.BYTES : 0;
-        while (in.remaining() >= Integer.BYTES) {
-            int sizeBytes = in.getInt() & ~UNCOMPRESSED;
-            if (sizeBytes == 0) {
-                return in.position() > firstBlock + Integer.BYTES
-                        && in.remaining() == (contentChecksum ? Integer.BYTES : 0);
-            }
-            if (sizeBytes > maxBlockSizeBytes || sizeBytes > in.remaining() - checksumBytes) {
-                return false;
-            }
-            in.position(in.position() + sizeBytes + checksumBytes);
-        }
-        return false;
-    }
-
     @Override
     ByteBuffer nextBlock() throws IOException {
         need(Integer.BYTES);
@@ -123,12 +101,9 @@ final class Lz4Frames extends BlockInputStream {
             return in.slice(start, sizeBytes);
         }
         int most = (int) Math.min(maxBlockSizeBytes, (long) sizeBytes * MAX_RATIO);
-        if (out.capacity() < most) {
-            out = ByteBuffer.allocate(most);
-        }
+        var out = ByteBuffer.wrap(decompressed.atLeast(most));
         try {
-            int decompressed = DECOMPRESSOR.decompress(in, start, sizeBytes, out, 0, most);
-            return out.position(0).limit(decompressed);
+            return out.limit(DECOMPRESSOR.decompress(in, start, sizeBytes, out, 0, most));
         } catch (LZ4Exception e) {
             throw new IOException("An LZ4 block is damaged", e);
         }

@@ -282,13 +282,22 @@ public final class RecordBatch {
     }
 
     /**
-     * Whether the compressed records have the framing that common clients write. This check is cheap, because it
-     * decompresses nothing. If it returns false, only {@link #walk} shows whether the records can be read.
+     * Whether the records can be read.
      *
+     * @deprecated this decompresses the whole batch. Use {@link #walk}, which also says what is wrong
      * @throws CorruptRecordsException if the attributes name an unknown codec
      */
+    @Deprecated
     public boolean hasCommonFraming() {
-        return Framing.isCommon(compression(), recordBytes(), (long) count() * RecordCursor.MIN_RECORD_BYTES);
+        if (compression() == Compression.NONE) {
+            return true;
+        }
+        try (var record = walk()) {
+            while (record.advance()) {}
+            return true;
+        } catch (CorruptRecordsException e) {
+            return false;
+        }
     }
 
     /** Iterates over the records with their keys, values and headers. */

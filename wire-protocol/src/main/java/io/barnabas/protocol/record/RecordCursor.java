@@ -18,7 +18,7 @@ import java.util.List;
  * }</pre>
  */
 public final class RecordCursor implements AutoCloseable {
-    static final int MIN_RECORD_BYTES = 7;
+    private static final int MIN_RECORD_BYTES = 7;
     private static final int PRESIZED_HEADERS = 8;
     /** Approximate heap size of a record without its content, and of each of its keys, values and header parts. */
     private static final int OBJECT_BYTES = 64;

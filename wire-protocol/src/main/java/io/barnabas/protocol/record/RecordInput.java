@@ -1,7 +1,6 @@
 package io.barnabas.protocol.record;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -11,13 +10,12 @@ import java.util.Objects;
  * the bytes that are really there.
  */
 final class RecordInput implements AutoCloseable {
-    private static final int WINDOW_BYTES = 8 * 1024;
     private static final int FIRST_STEP_BYTES = 64 * 1024;
 
     /** Null if the records are not compressed. */
-    private final InputStream stream;
+    private final BlockInputStream stream;
 
-    private final ByteBuffer window;
+    private ByteBuffer window;
     /** Position of the window in the decompressed stream. */
     private long windowStart;
 
@@ -27,9 +25,10 @@ final class RecordInput implements AutoCloseable {
             window = records;
             return;
         }
-        window = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
+        window = ByteBuffer.allocate(0);
         try {
-            stream = compression.decompress(records);
+            var content = compression.decompress(records);
+            stream = content instanceof BlockInputStream blocks ? blocks : new StreamBlocks(content);
         } catch (IOException | RuntimeException e) {
             throw damaged(e);
         }
@@ -63,25 +62,20 @@ final class RecordInput implements AutoCloseable {
         if (stream == null) {
             return false;
         }
-        int count = readSome(window.array(), 0, WINDOW_BYTES);
-        if (count < 0) {
-            return false;
-        }
-        windowStart += window.limit();
-        window.position(0).limit(count);
-        return true;
-    }
-
-    private int readSome(byte[] target, int offset, int length) {
+        ByteBuffer next;
         try {
-            int count;
-            do {
-                count = stream.read(target, offset, length);
-            } while (count == 0);
-            return count;
+            next = stream.readBlock();
+        } catch (OversizedRecordException e) {
+            throw e;
         } catch (IOException | RuntimeException e) {
             throw damaged(e);
         }
+        if (next == null) {
+            return false;
+        }
+        windowStart += window.limit();
+        window = next;
+        return true;
     }
 
     byte int8() {
@@ -138,18 +132,17 @@ final class RecordInput implements AutoCloseable {
             return slice;
         }
         var bytes = new byte[Math.min(sizeBytes, Math.max(FIRST_STEP_BYTES, window.remaining()))];
-        int count = Math.min(bytes.length, window.remaining());
-        window.get(bytes, 0, count);
+        int count = 0;
         while (count < sizeBytes) {
+            if (atEnd()) {
+                throw new CorruptRecordsException("The records end in the middle of a record");
+            }
             if (count == bytes.length) {
                 bytes = Arrays.copyOf(bytes, (int) Math.min(sizeBytes, 2L * bytes.length));
             }
-            int more = readSome(bytes, count, bytes.length - count);
-            if (more < 0) {
-                throw new CorruptRecordsException("The records end in the middle of a record");
-            }
-            count += more;
-            windowStart += more;
+            int step = Math.min(bytes.length - count, window.remaining());
+            window.get(bytes, count, step);
+            count += step;
         }
         return ByteBuffer.wrap(bytes);
     }

@@ -10,9 +10,12 @@ import org.xerial.snappy.Snappy;
  * which some other clients send. Rejects a block that states a larger size than snappy can expand it to.
  */
 final class SnappyBlocks extends BlockInputStream {
-    static final int HEADER_BYTES = 16;
+    private static final int HEADER_BYTES = 16;
     /** The maximum ratio of the decompressed to the compressed size: a copy of 64 bytes takes 3 bytes. */
-    static final int MAX_RATIO = 22;
+    private static final int MAX_RATIO = 22;
+    /** A block is decompressed as a whole. This is enough for any batch of the default {@code max.message.bytes}. */
+    private static final long MAX_BLOCK_BYTES =
+            Math.max(24 << 20, Runtime.getRuntime().maxMemory() / 8);
 
     private static final long MAGIC = 0x82534E4150505900L;
     /** The first bytes of Google's framing format: a chunk of type 0xff and 6 bytes, which then say "sNaPpY". */
@@ -23,8 +26,7 @@ final class SnappyBlocks extends BlockInputStream {
 
     private final ByteBuffer in;
     private final boolean framed;
-    private byte[] compressed = new byte[0];
-    private byte[] decompressed = new byte[0];
+    private final Scratch compressed = new Scratch();
 
     static {
         // Load the native library now, so that an error does not occur while a batch is read.
@@ -44,14 +46,14 @@ final class SnappyBlocks extends BlockInputStream {
     }
 
     /** Whether the data from position 0 on has the xerial library's framing. */
-    static boolean isFramed(ByteBuffer data) {
+    private static boolean isFramed(ByteBuffer data) {
         return data.limit() >= HEADER_BYTES && data.getLong(0) == MAGIC;
     }
 
     /**
      * Whether the data from position 0 on is in Google's framing format, which is sometimes called the stream format.
      */
-    static boolean isStreamFormat(ByteBuffer data) {
+    private static boolean isStreamFormat(ByteBuffer data) {
         return data.limit() >= Integer.BYTES && data.getInt(0) == STREAM_IDENTIFIER;
     }
 
@@ -105,21 +107,26 @@ final class SnappyBlocks extends BlockInputStream {
             offset = in.arrayOffset() + in.position();
             in.position(in.position() + sizeBytes);
         } else {
-            if (compressed.length < sizeBytes) {
-                compressed = new byte[sizeBytes];
-            }
-            in.get(compressed, 0, sizeBytes);
-            source = compressed;
+            source = compressed.atLeast(sizeBytes);
+            in.get(source, 0, sizeBytes);
             offset = 0;
         }
         int length = Snappy.uncompressedLength(source, offset, sizeBytes);
         if (length < 0 || length > (long) sizeBytes * MAX_RATIO + MAX_RATIO) {
             throw new IOException("A snappy block of " + sizeBytes + " bytes cannot hold " + length + " bytes");
         }
-        if (decompressed.length < length) {
-            decompressed = new byte[length];
+        if (length > MAX_BLOCK_BYTES) {
+            throw new OversizedRecordException(
+                    "A snappy block holds " + length + " bytes, but there is memory for only " + MAX_BLOCK_BYTES
+                            + ": write smaller batches, or give the JVM more heap");
         }
-        int written = Snappy.uncompress(source, offset, sizeBytes, decompressed, 0);
-        return ByteBuffer.wrap(decompressed, 0, written);
+        var target = decompressed.atLeast(length);
+        return ByteBuffer.wrap(target, 0, Snappy.uncompress(source, offset, sizeBytes, target, 0));
+    }
+
+    @Override
+    public void close() throws IOException {
+        super.close();
+        compressed.close();
     }
 }

@@ -28,8 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Clients frame compressed records in different ways. We must read what Apache Kafka's clients read, and reject what
- * they reject. Data that passes the quick check of its framing must be readable, and data of common clients must pass
- * it.
+ * they reject.
  */
 class FramingAgreementTest {
     private static final int COUNT = 40;
@@ -86,10 +85,9 @@ class FramingAgreementTest {
 
     private final List<String> differences = new ArrayList<>();
 
-    /** Checks data that common clients write. It must be readable and pass the quick check. */
+    /** Checks data that common clients write. It must be readable. */
     private void common(Compression codec, String name, byte[] data) {
         assertTrue(ours(codec, data), codec + ", " + name);
-        assertTrue(batch(codec, data).hasCommonFraming(), codec + ", " + name);
         compare(codec, name, data);
     }
 
@@ -101,10 +99,8 @@ class FramingAgreementTest {
     private void compare(Compression codec, String name, byte[] data) {
         boolean theirs = theirs(codec, data);
         boolean ours = ours(codec, data);
-        boolean common = batch(codec, data).hasCommonFraming();
-        if (theirs != ours || common && !theirs) {
-            differences.add(
-                    codec + ", " + name + ": Kafka reads it " + theirs + ", we read it " + ours + ", common " + common);
+        if (theirs != ours) {
+            differences.add(codec + ", " + name + ": Kafka reads it " + theirs + ", we read it " + ours);
         }
     }
 
@@ -137,7 +133,11 @@ class FramingAgreementTest {
     }
 
     private static boolean ours(Compression codec, byte[] data) {
-        try (var record = batch(codec, data).walk()) {
+        return isReadable(batch(codec, data));
+    }
+
+    private static boolean isReadable(RecordBatch batch) {
+        try (var record = batch.walk()) {
             while (record.advance()) {}
             return true;
         } catch (CorruptRecordsException e) {
@@ -150,7 +150,6 @@ class FramingAgreementTest {
     }
 
     private static void assertRefused(Compression codec, byte[] data) {
-        assertFalse(batch(codec, data).hasCommonFraming());
         assertFalse(ours(codec, data));
     }
 
@@ -317,9 +316,16 @@ class FramingAgreementTest {
         for (var codec : Compression.values()) {
             var batch = RandomRecords.batch(codec, codec.defaultLevel(), RandomRecords.of(new Random(1), COUNT, 0));
             var direct = RandomRecords.direct(batch);
-            assertTrue(new RecordBatch().wrap(direct, direct.position()).hasCommonFraming());
-            assertTrue(
-                    new RecordBatch().wrap(batch.order(ByteOrder.BIG_ENDIAN), 0).hasCommonFraming());
+            assertTrue(isReadable(new RecordBatch().wrap(direct, direct.position())));
+            assertTrue(isReadable(new RecordBatch().wrap(batch.order(ByteOrder.BIG_ENDIAN), 0)));
         }
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void theReleasedCheckOfTheFramingStillTellsReadableFromUnreadable() throws IOException {
+        var common = written(GZIPOutputStream::new, RECORDS);
+        assertTrue(batch(Compression.GZIP, common).hasCommonFraming());
+        assertFalse(batch(Compression.GZIP, without(common, 9)).hasCommonFraming());
     }
 }
