@@ -248,6 +248,11 @@ public final class BrokerConfig {
         return listeners.advertised();
     }
 
+    /** The controller listeners in {@code advertised.listeners}; empty if that is not set. */
+    public List<Listener> advertisedControllerListeners() {
+        return listeners.advertisedOfController();
+    }
+
     public String interBrokerListenerName() {
         return listeners.interBroker();
     }

@@ -17,6 +17,7 @@ record Listeners(
         List<Listener> ofBroker,
         List<Listener> ofController,
         List<Listener> advertised,
+        List<Listener> advertisedOfController,
         String interBroker,
         Map<String, SecurityProtocol> protocols) {
 
@@ -34,10 +35,13 @@ record Listeners(
         }
         var advertisedTexts = config.list("advertised.listeners");
         var advertised = new ArrayList<Listener>();
+        var advertisedOfController = new ArrayList<Listener>();
         for (var listener :
                 advertisedTexts.isEmpty() ? all : parse("advertised.listeners", advertisedTexts, protocols)) {
             if (!controllerNames.contains(listener.name())) {
                 advertised.add(listener);
+            } else if (!advertisedTexts.isEmpty()) {
+                advertisedOfController.add(listener);
             }
         }
         return new Listeners(
@@ -45,6 +49,7 @@ record Listeners(
                 List.copyOf(ofBroker),
                 List.copyOf(ofController),
                 List.copyOf(advertised),
+                List.copyOf(advertisedOfController),
                 interBroker(config, protocols),
                 Map.copyOf(protocols));
     }

@@ -11,8 +11,10 @@ public final class OwnKeys {
             "allow.unenforced.security.settings",
             "cluster.id",
             "durability",
+            "fast.failover.enable",
             "group.lag.max.series",
-            "log.dir.min.free.bytes");
+            "log.dir.min.free.bytes",
+            "metadata.history.abandon");
 
     private static final Pattern LINE = Pattern.compile("(?m)^ *(" + String.join("|", NAMES) + ") ?=.*\\n?");
 
