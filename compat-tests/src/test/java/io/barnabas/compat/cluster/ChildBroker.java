@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class ChildBroker implements AutoCloseable {
     private final int controllerPort;
     private final List<String> launcher = new ArrayList<>();
     private boolean keepsLog;
+    private Path distribution;
     private Process process;
 
     /**
@@ -129,30 +131,48 @@ public final class ChildBroker implements AutoCloseable {
             Map<String, String> overrides,
             List<String> jvmOptions)
             throws IOException {
-        var cluster = new ArrayList<ChildBroker>();
-        for (int id = 1; id <= nodes; id++) {
-            cluster.add(new ChildBroker(product, home.resolve("node-" + id), jvmOptions));
-        }
-        var voters = new ArrayList<String>();
+        var cluster = unformatted(product, home, Collections.nCopies(nodes, Role.BOTH), overrides, jvmOptions);
         for (var node : cluster) {
-            voters.add((voters.size() + 1) + "@127.0.0.1:" + node.controllerPort);
-        }
-        for (int id = 1; id <= nodes; id++) {
-            var node = cluster.get(id - 1);
-            node.properties.put("process.roles", "broker,controller");
-            node.properties.put("node.id", Integer.toString(id));
-            node.properties.put("controller.quorum.voters", String.join(",", voters));
-            node.properties.put(
-                    "listeners",
-                    "PLAINTEXT://127.0.0.1:" + node.port + ",CONTROLLER://127.0.0.1:" + node.controllerPort);
-            node.properties.put("controller.listener.names", "CONTROLLER");
-            node.properties.put("log.dirs", node.home.resolve("data").toString());
-            node.properties.putAll(product.properties());
-            node.properties.putAll(overrides);
-            node.writeConfigFile();
             product.format(node.configFile(), release);
         }
         return cluster;
+    }
+
+    /**
+     * Prepares the configurations of nodes with these roles, with the ids 1, 2 and so on. The caller formats their
+     * directories.
+     */
+    public static List<ChildBroker> unformatted(
+            Product product, Path home, List<Role> roles, Map<String, String> overrides, List<String> jvmOptions)
+            throws IOException {
+        var cluster = new ArrayList<ChildBroker>();
+        var voters = new ArrayList<String>();
+        for (int id = 1; id <= roles.size(); id++) {
+            var node = new ChildBroker(product, home.resolve("node-" + id), jvmOptions);
+            cluster.add(node);
+            if (roles.get(id - 1) != Role.BROKER) {
+                voters.add(id + "@127.0.0.1:" + node.controllerPort);
+            }
+        }
+        for (int id = 1; id <= roles.size(); id++) {
+            var node = cluster.get(id - 1);
+            var role = roles.get(id - 1);
+            node.properties.put("process.roles", role.processRoles());
+            node.properties.put("node.id", Integer.toString(id));
+            node.properties.put("controller.quorum.voters", String.join(",", voters));
+            node.properties.put("listeners", role.listeners(node.port, node.controllerPort));
+            node.properties.put("controller.listener.names", "CONTROLLER");
+            node.properties.put("log.dirs", node.home.resolve("data").toString());
+            node.properties.putAll(product.properties());
+            node.configure(overrides);
+        }
+        return cluster;
+    }
+
+    /** Changes the configuration, from the next start on. */
+    public void configure(Map<String, String> overrides) throws IOException {
+        properties.putAll(overrides);
+        writeConfigFile();
     }
 
     private void writeConfigFile() throws IOException {
@@ -240,9 +260,20 @@ public final class ChildBroker implements AutoCloseable {
         keepsLog = true;
     }
 
+    /**
+     * Runs another version of Barnabas from the next start on.
+     *
+     * @param distribution an unpacked distribution; null for the broker of this source tree
+     */
+    public void install(Path distribution) {
+        this.distribution = distribution;
+    }
+
     /** Starts the JVM and does not wait for the broker. */
     public void launch() throws IOException {
-        var command = product.command(configFile(), jvmOptions, keepsLog);
+        var command = distribution == null
+                ? product.command(configFile(), jvmOptions, keepsLog)
+                : Product.commandOfDistribution(distribution, configFile(), jvmOptions);
         command.command().addAll(0, launcher);
         process = command.directory(home.toFile())
                 .redirectErrorStream(true)
@@ -331,8 +362,9 @@ public final class ChildBroker implements AutoCloseable {
 
     /** Whether the broker responds to an ApiVersions request. Its port may be open before it does. */
     private boolean answers() {
+        int asked = Role.CONTROLLER.processRoles().equals(properties.get("process.roles")) ? controllerPort : port;
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 500);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), asked), 500);
             socket.setSoTimeout(5_000);
             ByteBuffer request =
                     ByteBuffer.allocate(14).putInt(10).putShort((short) 18).putShort((short) 0);

@@ -158,10 +158,7 @@ public enum Product {
     public ProcessBuilder command(Path configFile, List<String> jvmOptions, boolean keepsLog) {
         var home = homeProperty == null ? null : System.getProperty(homeProperty);
         if (home != null) {
-            var command =
-                    new ProcessBuilder(Path.of(home, "bin", "barnabas").toString(), "start", configFile.toString());
-            command.environment().put("KAFKA_OPTS", String.join(" ", jvmOptions));
-            return command;
+            return commandOfDistribution(Path.of(home), configFile, jvmOptions);
         }
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -169,6 +166,12 @@ public enum Product {
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath(keepsLog || this != APACHE_KAFKA), MAIN_CLASS, configFile.toString()));
         return new ProcessBuilder(command);
+    }
+
+    static ProcessBuilder commandOfDistribution(Path home, Path configFile, List<String> jvmOptions) {
+        var command = new ProcessBuilder(home.resolve("bin/barnabas").toString(), "start", configFile.toString());
+        command.environment().put("KAFKA_OPTS", String.join(" ", jvmOptions));
+        return command;
     }
 
     List<String> jvmOptions() {

@@ -1,0 +1,126 @@
+package io.barnabas.compat.releases;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.Product;
+import io.barnabas.compat.programs.Outcome;
+
+/**
+ * The releases of Barnabas, oldest first. A release is built from the git history when a test first needs it, and kept in
+ * {@code target/releases} or in {@code -Dreleases.dir}.
+ */
+enum Released {
+    FIRST("f3ac3d9", "f3ac3d9a5dc6a152f18f8791416048cd605e9401"),
+    SECOND("9ded2140", "9ded21407a457e4ffbff7a37af77d6f061247f8e");
+
+    private static final Path KEPT =
+            Path.of(System.getProperty("releases.dir", "target/releases")).toAbsolutePath();
+
+    private final String label;
+    private final String commit;
+
+    Released(String label, String commit) {
+        this.label = label;
+        this.commit = commit;
+    }
+
+    boolean hasClusters() {
+        return this != FIRST;
+    }
+
+    boolean hasTransactions() {
+        return this != FIRST;
+    }
+
+    /** Makes a node run this release, and formats its directories with the release's own tool. */
+    void installOn(ChildBroker node) throws IOException, InterruptedException {
+        var build = build();
+        var file = node.configFile();
+        check(
+                build.run(
+                        file.getParent(),
+                        List.of("kafka-storage.sh", "format", "-t", Product.CLUSTER_ID, "-c", file.toString())),
+                "Release " + this + " could not format a node.");
+        node.install(build.distribution());
+    }
+
+    synchronized Build build() throws IOException, InterruptedException {
+        var kept = KEPT.resolve(label);
+        if (!Files.isDirectory(kept)) {
+            buildInto(kept);
+        }
+        return new Build(kept.resolve("distribution"), kept.resolve("junit-classes"));
+    }
+
+    private void buildInto(Path kept) throws IOException, InterruptedException {
+        var work = Files.createTempDirectory(Files.createDirectories(KEPT), "building-");
+        try {
+            var built = compile(checkOut(work));
+            var result = Files.createDirectory(work.resolve("result"));
+            Files.move(built.distribution(), result.resolve("distribution"));
+            if (Files.isDirectory(built.junitClasses())) {
+                Files.move(built.junitClasses(), result.resolve("junit-classes"));
+            }
+            // Last, so that a build that was interrupted is never taken for a release.
+            Files.move(result, kept);
+        } finally {
+            // Tests that search the source tree must not find old sources in it.
+            try (var files = Files.walk(work)) {
+                for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private Path checkOut(Path work) throws IOException, InterruptedException {
+        var archive = work.resolve("sources.tar").toString();
+        var needsHistory =
+                "This test builds release " + this + " from the git history, and needs git and commit " + commit
+                        + ". Run it in a clone with the whole history; \"git fetch --unshallow\" completes a shallow one.";
+        Outcome archived;
+        try {
+            archived = Build.run(Build.SOURCES, Map.of(), List.of("git", "archive", "-o", archive, commit));
+        } catch (IOException e) {
+            throw new IllegalStateException(needsHistory, e);
+        }
+        check(archived, needsHistory);
+        var sources = Files.createDirectory(work.resolve("sources"));
+        check(Build.run(sources, Map.of(), List.of("tar", "-xf", archive)), "Release " + this + " was not unpacked.");
+        return sources;
+    }
+
+    private Build compile(Path sources) throws IOException, InterruptedException {
+        var module = Files.isDirectory(sources.resolve("broker/junit")) ? "broker/junit" : "broker";
+        var maven = List.of(
+                sources.resolve("mvnw").toString(),
+                "-B",
+                "-q",
+                "-Dmaven.test.skip",
+                "-Dspotless.check.skip",
+                "-pl",
+                module,
+                "-am",
+                "package");
+        var options = System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1";
+        check(Build.run(sources, Map.of("MAVEN_OPTS", options), maven), "Release " + this + " could not be built.");
+        return Build.in(sources);
+    }
+
+    private static void check(Outcome outcome, String failure) {
+        if (outcome.status() != 0) {
+            throw new IllegalStateException(failure + "\n" + outcome.out() + outcome.err());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return label;
+    }
+}
