@@ -13,8 +13,12 @@ import org.pcollections.PSet;
 
 /** All topics, by id and by name. Immutable; a change costs O(log n). */
 public final class TopicsImage {
-    static final TopicsImage EMPTY =
-            new TopicsImage(HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
+    static final TopicsImage EMPTY = new TopicsImage(
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty(),
+            HashTreePMap.empty());
 
     private final HashPMap<Uuid, TopicImage> byId;
     private final HashPMap<String, Uuid> ids;
@@ -25,16 +29,20 @@ public final class TopicsImage {
     private final HashPMap<String, PSet<String>> byMetricName;
     /** The number of partitions that a broker leads, by broker id. A broker that leads none has no entry. */
     private final HashPMap<Integer, Integer> ledBy;
+    /** The number of replicas of a broker, by broker id. A broker that has none has no entry. */
+    private final HashPMap<Integer, Integer> replicasOn;
 
     private TopicsImage(
             HashPMap<Uuid, TopicImage> byId,
             HashPMap<String, Uuid> ids,
             HashPMap<String, PSet<String>> byMetricName,
-            HashPMap<Integer, Integer> ledBy) {
+            HashPMap<Integer, Integer> ledBy,
+            HashPMap<Integer, Integer> replicasOn) {
         this.byId = byId;
         this.ids = ids;
         this.byMetricName = byMetricName;
         this.ledBy = ledBy;
+        this.replicasOn = replicasOn;
     }
 
     /** The topic with this name; null if there is none. */
@@ -62,6 +70,16 @@ public final class TopicsImage {
         return ledBy.getOrDefault(broker, 0);
     }
 
+    /** How many replicas a broker has, including those that a reassignment adds or removes. */
+    public int replicasOn(int broker) {
+        return replicasOn.getOrDefault(broker, 0);
+    }
+
+    /** The number of partitions of all topics. */
+    public int partitionCount() {
+        return ledBy.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
     /** Topics whose names differ from this one only in '.' and '_', or not at all. */
     public Set<String> collidingWith(String name) {
         return hasMetricAlias(name) ? byMetricName.getOrDefault(metricName(name), HashTreePSet.empty()) : Set.of();
@@ -78,7 +96,7 @@ public final class TopicsImage {
             aliases = aliases.plus(
                     metric, aliases.getOrDefault(metric, HashTreePSet.empty()).plus(name));
         }
-        return new TopicsImage(byId.plus(id, new TopicImage(id, name)), ids.plus(name, id), aliases, ledBy);
+        return new TopicsImage(byId.plus(id, new TopicImage(id, name)), ids.plus(name, id), aliases, ledBy, replicasOn);
     }
 
     TopicsImage remove(Uuid id) {
@@ -90,10 +108,12 @@ public final class TopicsImage {
             aliases = left.isEmpty() ? aliases.minus(metric) : aliases.plus(metric, left);
         }
         var led = ledBy;
+        var replicas = replicasOn;
         for (var partition : topic.partitions()) {
+            replicas = counted(replicas, partition, -1);
             led = counted(led, partition.leader(), -1);
         }
-        return new TopicsImage(byId.minus(id), ids.minus(topic.name()), aliases, led);
+        return new TopicsImage(byId.minus(id), ids.minus(topic.name()), aliases, led, replicas);
     }
 
     TopicsImage with(PartitionRecord record, ClusterImage cluster) {
@@ -134,7 +154,7 @@ public final class TopicsImage {
                 next = next.with(partition.withoutElr());
             }
         }
-        return next == topic ? this : with(next, ledBy);
+        return next == topic ? this : with(next, ledBy, replicasOn);
     }
 
     private TopicsImage with(TopicImage topic, PartitionImage partition) {
@@ -144,11 +164,25 @@ public final class TopicsImage {
             led = counted(led, partition.leader(), 1);
             led = known == null ? led : counted(led, known.leader(), -1);
         }
-        return with(topic.with(partition), led);
+        var replicas = replicasOn;
+        if (known == null || !known.replicas().equals(partition.replicas())) {
+            replicas = counted(replicas, partition, 1);
+            replicas = known == null ? replicas : counted(replicas, known, -1);
+        }
+        return with(topic.with(partition), led, replicas);
     }
 
-    private TopicsImage with(TopicImage topic, HashPMap<Integer, Integer> led) {
-        return new TopicsImage(byId.plus(topic.id(), topic), ids, byMetricName, led);
+    private TopicsImage with(TopicImage topic, HashPMap<Integer, Integer> led, HashPMap<Integer, Integer> replicas) {
+        return new TopicsImage(byId.plus(topic.id(), topic), ids, byMetricName, led, replicas);
+    }
+
+    private static HashPMap<Integer, Integer> counted(
+            HashPMap<Integer, Integer> replicas, PartitionImage partition, int change) {
+        var next = replicas;
+        for (int broker : partition.replicas()) {
+            next = counted(next, broker, change);
+        }
+        return next;
     }
 
     private static HashPMap<Integer, Integer> counted(HashPMap<Integer, Integer> led, int broker, int change) {
