@@ -77,8 +77,7 @@ final class BoundListeners {
      * The listeners of the initial voters and of this node, by node id. Listeners have the same names on all
      * controllers.
      *
-     * @param voters the addresses of the initial voters. This node's entry is used only if it comes from
-     *     controller.quorum.voters
+     * @param voters the addresses of the initial voters
      */
     SortedMap<Integer, List<Listener>> ofControllers(SortedMap<Integer, HostPort> voters) {
         var controllers = new TreeMap<Integer, List<Listener>>();
@@ -91,10 +90,30 @@ final class BoundListeners {
             controllers.put(
                     config.nodeId(),
                     listeners.stream()
-                            .map(listener -> at(listener, hostOf(listener), 0))
+                            .map(listener -> ownAddress(listener, voters.get(config.nodeId())))
                             .toList());
         }
         return controllers;
+    }
+
+    /**
+     * Where other nodes reach a controller listener of this node. The machine's own name is the last choice, because
+     * often nobody else knows it.
+     *
+     * @param initial this node's address among the initial voters; null or with port 0 if it has none
+     */
+    private Listener ownAddress(Listener listener, HostPort initial) {
+        for (var advertised : config.advertisedControllerListeners()) {
+            if (advertised.name().equals(listener.name()) && !isWildcard(advertised)) {
+                return at(listener, advertised.host(), advertised.port());
+            }
+        }
+        boolean isInitial = initial != null && initial.port() == ports.get(listener.name());
+        return at(listener, isWildcard(listener) && isInitial ? initial.host() : hostOf(listener), 0);
+    }
+
+    private static boolean isWildcard(Listener listener) {
+        return List.of("", "0.0.0.0", "::").contains(listener.host());
     }
 
     /** @param port 0 for the port that was bound */
@@ -103,7 +122,7 @@ final class BoundListeners {
     }
 
     private static String hostOf(Listener listener) {
-        if (!listener.host().isEmpty() && !listener.host().equals("0.0.0.0")) {
+        if (!isWildcard(listener)) {
             return listener.host();
         }
         try {

@@ -8,6 +8,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.controlplane.ActiveControllerChannel;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.ConnectedNodes;
 import io.barnabas.broker.controlplane.ControllerAddresses;
 import io.barnabas.broker.controlplane.ControllerChannel;
 import io.barnabas.broker.controlplane.MetadataFollower;
@@ -34,10 +35,10 @@ final class ControllerClient implements ControlPlane {
     private final CommittedMetadata metadata = new CommittedMetadata();
     private final ControllerAddresses controllers;
     private final StartedParts parts = new StartedParts();
-    private final DaemonThreads resolvers;
     private final DaemonThreads feedThread;
     private final IoThreads threads;
     private final WheelTimer timer;
+    private PeerSettings peerSettings;
     private ActiveControllerChannel channel;
 
     ControllerClient(BrokerConfig config, ConnectionLimits limits) {
@@ -46,7 +47,6 @@ final class ControllerClient implements ControlPlane {
         var voters = new TreeMap<Integer, HostPort>();
         config.quorumVoters().forEach(voter -> voters.put(voter.id(), new HostPort(voter.host(), voter.port())));
         controllers = new ControllerAddresses(config, voters, metadata::image);
-        resolvers = parts.add(new DaemonThreads("controller-dns", 1));
         feedThread = parts.add(new DaemonThreads("metadata-feed", 1));
         threads = parts.add(new IoThreads("controller-io", 1));
         timer = parts.add(new WheelTimer());
@@ -64,6 +64,10 @@ final class ControllerClient implements ControlPlane {
 
     @Override
     public void start(NodeIdentity identity, Runnable onFatal) {
+        peerSettings = PeerSettings.of(
+                        ConnectedNodes.clientId(config.nodeId(), false),
+                        Build.read().version())
+                .inCluster(identity.clusterId());
         var cluster = Cluster.withoutReplicas(config.nodeId(), identity.clusterId());
         metadata.listen(cluster::apply);
         var follower = new MetadataFollower(
@@ -89,13 +93,7 @@ final class ControllerClient implements ControlPlane {
     }
 
     private PeerConnections connect() {
-        return parts.add(new PeerConnections(
-                threads,
-                limits,
-                PeerSettings.of(
-                        "controller-client-" + config.nodeId(), Build.read().version()),
-                controllers,
-                resolvers));
+        return parts.add(new PeerConnections(threads, limits, peerSettings, controllers));
     }
 
     @Override

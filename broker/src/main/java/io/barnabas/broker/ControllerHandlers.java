@@ -3,6 +3,7 @@ package io.barnabas.broker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -15,6 +16,7 @@ import io.barnabas.broker.handler.Authorizer;
 import io.barnabas.broker.handler.ControllerCall;
 import io.barnabas.broker.handler.Handler;
 import io.barnabas.broker.handler.HandlerRegistry;
+import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.handler.UnsupportedLog;
 import io.barnabas.broker.handler.client.ApiVersionsHandler;
 import io.barnabas.broker.handler.client.Features;
@@ -55,6 +57,7 @@ final class ControllerHandlers {
 
     /**
      * @param cluster the newest committed metadata
+     * @param onNode called with the first request of each connection from another node
      * @param ofQuorum the handlers of requests between members of the metadata quorum
      */
     static HandlerRegistry all(
@@ -65,9 +68,11 @@ final class ControllerHandlers {
             QuorumMember self,
             Clock clock,
             Authorizer authorizer,
+            Consumer<RequestContext> onNode,
             Handler<?>... ofQuorum) {
         var handlers = new ArrayList<Handler<?>>();
-        handlers.add(new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), null));
+        handlers.add(ApiVersionsHandler.ofController(
+                () -> handlers, new Features(cluster::image, config.kraftVersion()), cluster, onNode));
         handlers.add(new CreateTopicsHandler(call(controller::createTopics)));
         handlers.add(new DeleteTopicsHandler(
                 call(controller::deleteTopics), cluster, config.booleanValue("delete.topic.enable")));

@@ -16,6 +16,7 @@ import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.controlplane.ActiveControllerChannel;
 import io.barnabas.broker.controlplane.BrokerWatch;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.ConnectedNodes;
 import io.barnabas.broker.controlplane.ControllerAddresses;
 import io.barnabas.broker.controlplane.ControllerChannel;
 import io.barnabas.broker.controlplane.ControllerLifecycle;
@@ -69,6 +70,8 @@ final class ControllerServer implements ControlPlane {
     private final IoThreads threads;
     private final NetworkServer network;
     private final BoundListeners listeners;
+    private final ConnectedNodes connected = new ConnectedNodes();
+    private PeerSettings peerSettings;
     private MetadataNode node;
     private MetadataFollower follower;
     private ControllerChannel channel;
@@ -100,6 +103,10 @@ final class ControllerServer implements ControlPlane {
      */
     @Override
     public void start(NodeIdentity identity, Runnable onFatal) throws IOException {
+        peerSettings = PeerSettings.of(
+                        ConnectedNodes.clientId(config.nodeId(), true),
+                        Build.read().version())
+                .inCluster(identity.clusterId());
         var voters = MetadataVoter.voters(config);
         boolean areFixed = MetadataVoter.areFixed(config);
         var timer = parts.add(new WheelTimer());
@@ -126,6 +133,7 @@ final class ControllerServer implements ControlPlane {
                 self,
                 Clock.SYSTEM,
                 authorizer,
+                connected::add,
                 ofQuorum(self, transport, identity.clusterId(), timer));
         var local = new LocalControllerChannel(
                 handlers, () -> node.metadata().image().index());
@@ -248,12 +256,7 @@ final class ControllerServer implements ControlPlane {
     }
 
     private PeerConnections connectTo(ControllerAddresses addresses) {
-        return new PeerConnections(
-                threads,
-                limits,
-                PeerSettings.of("controller-" + config.nodeId(), Build.read().version()),
-                addresses,
-                resolvers);
+        return new PeerConnections(threads, limits, peerSettings, addresses);
     }
 
     /** Opens the admin endpoints, unless a broker in the same process does. */

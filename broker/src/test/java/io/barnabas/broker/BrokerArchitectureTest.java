@@ -153,7 +153,7 @@ class BrokerArchitectureTest {
      *   <li>{@code format}: creates the ids of new log directories, before the broker starts
      *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code LoopProbe}: the threads of the
      *       admin endpoint, which wait for answers. A simulation does not open it
-     *   <li>{@code WheelTimer}, {@code RequestThreads}: a simulation replaces them
+     *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code HostNames}: a simulation replaces them
      * </ul>
      */
     @Test
@@ -169,7 +169,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|WheelTimer|RequestThreads)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|WheelTimer|RequestThreads|HostNames)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

@@ -67,6 +67,14 @@ public final class InProcessController {
         metadata.listen(cluster::apply);
         var self = new QuorumMember(config.kraftVersion(), identity.metadataDirId(), new TreeMap<>());
         return ControllerHandlers.all(
-                config, controller, quorum::describe, cluster, self, clock, Authorizer.ALLOW_ALL, ofQuorum);
+                config,
+                controller,
+                quorum::describe,
+                cluster,
+                self,
+                clock,
+                Authorizer.ALLOW_ALL,
+                context -> {},
+                ofQuorum);
     }
 }

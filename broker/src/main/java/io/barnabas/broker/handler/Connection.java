@@ -22,6 +22,7 @@ public final class Connection {
     private final Authorizer authorizer;
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
+    private volatile Runnable whenOfNode = () -> {};
     private Runnable whenClosed;
     private boolean closed;
 
@@ -71,6 +72,16 @@ public final class Connection {
     public void software(String name, String version) {
         softwareName = name;
         softwareVersion = version;
+    }
+
+    /** Sets a task that runs, on any thread, when the client says that it is a node of the cluster. */
+    public void whenOfNode(Runnable task) {
+        whenOfNode = task;
+    }
+
+    /** The client has said that it is a node of the cluster. Nothing proves this, so it must not get more rights. */
+    public void markAsOfNode() {
+        whenOfNode.run();
     }
 
     /**

@@ -66,7 +66,7 @@ public final class LifelineConnections implements Lifelines {
                             line.complete(new Connection(done.channel()));
                         } else {
                             line.completeExceptionally(
-                                    PeerConnection.isRefusal(done.cause())
+                                    PeerSockets.isRefusal(done.cause())
                                             ? new ConnectException(done.cause().getMessage())
                                             : new IOException(done.cause()));
                         }

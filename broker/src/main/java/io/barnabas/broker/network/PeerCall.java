@@ -1,11 +1,16 @@
 package io.barnabas.broker.network;
 
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.protocol.wire.MalformedMessageException;
+import io.barnabas.protocol.wire.WireReader;
 
 /** A request to another node that has no response yet. Only the thread of its connection changes it. */
 final class PeerCall {
@@ -32,5 +37,23 @@ final class PeerCall {
         this.timeoutMs = timeoutMs;
         this.deadlineNanos = deadlineNanos;
         this.use = use;
+    }
+
+    /** @throws MalformedMessageException if the bytes are not the response to this request */
+    ApiMessage decode(ByteBuffer bytes) {
+        var reader = new WireReader(bytes, RequestDecoder.MAX_HEAP_BYTES);
+        var header = ResponseHeader.read(reader, api.responseHeaderVersion(version));
+        if (header.correlationId() != correlationId) {
+            throw new MalformedMessageException(
+                    "it has the correlation id " + header.correlationId() + " instead of " + correlationId);
+        }
+        boolean isUnknownVersion = api == ApiKey.API_VERSIONS
+                && bytes.limit() >= Integer.BYTES + Short.BYTES
+                && bytes.getShort(Integer.BYTES) == ErrorCode.UNSUPPORTED_VERSION.code();
+        return api.readResponse(reader, isUnknownVersion ? 0 : version);
+    }
+
+    String whyMalformed(MalformedMessageException failure) {
+        return "its response to " + api.title() + " v" + version + " is malformed: " + failure.getMessage();
     }
 }

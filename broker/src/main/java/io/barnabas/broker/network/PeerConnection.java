@@ -1,16 +1,16 @@
 package io.barnabas.broker.network;
 
-import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -19,29 +19,18 @@ import java.util.function.Supplier;
 import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
-import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.protocol.message.ApiVersionsRequest;
-import io.barnabas.protocol.message.ApiVersionsResponse;
-import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
-import io.barnabas.protocol.wire.WireReader;
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.ChannelFuture;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.SocketChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to one node for one {@link Lane}. It is opened when a request needs it; ApiVersions is the first
- * request. If it breaks, the requests without a response fail, and those that were not sent yet wait for the next
+ * The connection to one node for one {@link Lane}. It is opened when a request needs it ({@link Dialer}).
+ * If it breaks, the requests without a response fail, and those that were not sent yet wait for the next
  * connection. If no connection can be opened, they fail, too, and the next attempt waits a while.
  *
  * <p>One I/O thread uses all fields and runs all connections of this object.
@@ -49,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class PeerConnection {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final int MAX_WAITING = 10_000;
-    private static final int CONNECT_TIMEOUT_MS = 10_000;
+    private static final int MAX_REPORTED = 5;
     private static final long FIRST_BACKOFF_MS = 50;
     private static final long MAX_BACKOFF_MS = 1_000;
 
@@ -59,7 +48,7 @@ final class PeerConnection {
     private final ConnectionLimits limits;
     private final PeerSettings settings;
     private final Supplier<HostPort> addresses;
-    private final Executor resolvers;
+    private final HostNames names;
     private final EventLoop loop;
 
     private final ArrayDeque<PeerCall> waiting = new ArrayDeque<>();
@@ -67,17 +56,19 @@ final class PeerConnection {
     /** Null while there is no connection. */
     private Link link;
 
+    /** The attempt to connect; null if there is none. */
+    private Dialer dialer;
+    /** The address of the last connection that was given up; null if there is none. */
+    private InetAddress shunned;
+
     private boolean connecting;
     private boolean closed;
     private HostPort address;
     private int correlationId;
     private long sentBytes;
     private int failedAttempts;
-    /**
-     * Whether it was logged that the node cannot be reached. It is logged only once, until the node can be reached
-     * again.
-     */
-    private boolean reported;
+    /** The reasons why the node cannot be reached. Each is logged only once, until the node can be reached again. */
+    private final Set<String> reported = new HashSet<>();
 
     private long nextAttemptNanos;
     private long nextCheckNanos = Long.MAX_VALUE;
@@ -89,7 +80,7 @@ final class PeerConnection {
             ConnectionLimits limits,
             PeerSettings settings,
             Supplier<HostPort> addresses,
-            Executor resolvers) {
+            HostNames names) {
         this.nodeId = nodeId;
         this.lane = lane;
         this.threads = threads;
@@ -97,7 +88,7 @@ final class PeerConnection {
         this.nextAttemptNanos = nowNanos();
         this.settings = settings;
         this.addresses = addresses;
-        this.resolvers = resolvers;
+        this.names = names;
         this.loop = threads.group().next();
     }
 
@@ -141,8 +132,8 @@ final class PeerConnection {
         if (link == null) {
             connecting = true;
             long delayNanos = Math.max(0, nextAttemptNanos - nowNanos());
-            loop.schedule(this::resolve, delayNanos, TimeUnit.NANOSECONDS);
-        } else if (link.versions != null) {
+            loop.schedule(this::connect, delayNanos, TimeUnit.NANOSECONDS);
+        } else if (link.whyBroken == null) {
             while (!waiting.isEmpty()
                     && (sent.isEmpty() || sentBytes < settings.maxInFlightBytes())
                     && link.context.channel().isWritable()) {
@@ -176,72 +167,62 @@ final class PeerConnection {
 
     // ---- connecting
 
-    private void resolve() {
+    private void connect() {
         address = addresses.get();
         if (closed || address == null) {
             connecting = false;
             failAll(waiting, closed ? "this node is shutting down" : "its address is unknown", false);
             return;
         }
-        var asked = address;
-        resolvers.execute(() -> {
-            var resolved = new InetSocketAddress(asked.host(), asked.port());
-            loop.execute(() -> connect(resolved));
-        });
-    }
-
-    private void connect(InetSocketAddress resolved) {
-        if (closed) {
+        dialer = new Dialer(threads, loop, settings, nodeId, address, this::setUp);
+        dialer.connected.whenComplete((connected, failure) -> {
+            dialer = null;
             connecting = false;
-            return;
-        }
-        if (resolved.isUnresolved()) {
-            unreachable("the host name cannot be resolved");
-            return;
-        }
-        new Bootstrap()
-                .group(loop)
-                .channel(threads.clientChannel())
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.ALLOCATOR, threads.buffers())
-                .handler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        var next = new Link();
-                        var frames =
-                                new FrameDecoder(settings.maxResponseBytes(), limits.peerMemory(), () -> true, next);
-                        channel.config().setRecvByteBufAllocator(new FrameReads(frames));
-                        channel.pipeline()
-                                .addLast(new IdleCloser(settings.maxIdleMs(), limits.nanoTime()), frames, next);
-                    }
-                })
-                .connect(resolved)
-                .addListener((ChannelFuture done) -> {
-                    if (!done.isSuccess()) {
-                        unreachable(reason(done.cause()));
-                    }
-                });
+            if (failure == null) {
+                begin(connected);
+            } else {
+                unreachable(failure.getMessage());
+            }
+        });
+        dialer.start(names, shunned);
     }
 
-    private static String reason(Throwable failure) {
-        if (failure instanceof ConnectTimeoutException) {
-            return "it did not accept the connection within " + CONNECT_TIMEOUT_MS + " ms";
-        }
-        return isRefusal(failure) ? "the connection was refused" : "the connection failed: " + failure.getMessage();
+    private void setUp(Channel channel) {
+        var next = new Link();
+        var frames = new FrameDecoder(settings.maxResponseBytes(), limits.peerMemory(), () -> true, next);
+        channel.config().setRecvByteBufAllocator(new FrameReads(frames));
+        channel.pipeline().addLast(new IdleCloser(settings.maxIdleMs(), limits.nanoTime()), frames, next);
     }
 
-    /** Whether a connection failed because nobody listens at its address. */
-    static boolean isRefusal(Throwable failure) {
-        return failure instanceof ConnectException
-                && String.valueOf(failure.getMessage()).contains("refused");
+    private void begin(Dialer.Connected connected) {
+        var next = connected.channel().pipeline().get(Link.class);
+        if (next == null || !connected.channel().isActive()) {
+            unreachable("it closed the connection");
+            return;
+        }
+        link = next;
+        link.versions = connected.versions();
+        link.remote = ((InetSocketAddress) connected.channel().remoteAddress()).getAddress();
+        failedAttempts = 0;
+        reported.clear();
+        resume();
+    }
+
+    /** Any thread. Closes the connection; the next one prefers the other addresses of the host. */
+    void tryAnotherAddress() {
+        try {
+            loop.execute(() -> {
+                if (link != null) {
+                    link.shun("this node tries another address");
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("This node is shutting down", e);
+        }
     }
 
     private void unreachable(String why) {
-        connecting = false;
-        if (!reported && !closed) {
-            reported = true;
+        if (!closed && reported.size() < MAX_REPORTED && reported.add(why)) {
             LOG.warn("Connection to {} could not be established. Node may not be available: {}", this, why);
         }
         backOff();
@@ -276,15 +257,15 @@ final class PeerConnection {
         waiting.removeIf(call -> call.deadlineNanos - nowNanos <= 0 && late.add(call));
         if (!late.isEmpty()) {
             var why = whyWaiting();
-            if (link != null && link.versions == null) {
-                link.broken(why);
+            if (dialer != null && dialer.isGreeting()) {
+                dialer.skip(why);
             }
             failAll(late, why + " within " + late.peek().timeoutMs + " ms", false);
         }
         waiting.forEach(call -> checkAt(call.deadlineNanos));
         for (var call : sent) {
             if (call.deadlineNanos - nowNanos <= 0) {
-                link.broken("no response to " + call.api.title() + " within " + call.timeoutMs + " ms");
+                link.shun("no response to " + call.api.title() + " within " + call.timeoutMs + " ms");
                 return;
             }
             checkAt(call.deadlineNanos);
@@ -292,12 +273,12 @@ final class PeerConnection {
     }
 
     private String whyWaiting() {
-        if (link == null) {
-            return "it did not accept a connection";
+        if (link != null) {
+            return "it did not answer the requests before this one";
         }
-        return link.versions == null
+        return dialer != null && dialer.isGreeting()
                 ? "it did not answer ApiVersions"
-                : "it did not answer the requests before this one";
+                : "it did not accept a connection";
     }
 
     // ---- failures
@@ -320,6 +301,9 @@ final class PeerConnection {
         try {
             loop.execute(() -> {
                 closed = true;
+                if (dialer != null) {
+                    dialer.cancel("this node is shutting down");
+                }
                 var open = link == null ? null : link.context.channel();
                 if (open == null) {
                     done.complete(null);
@@ -344,34 +328,16 @@ final class PeerConnection {
     /** One TCP connection: matches its responses with the requests. */
     private final class Link extends ChannelInboundHandlerAdapter implements FrameDecoder.Closings {
         private ChannelHandlerContext context;
-        /**
-         * The newest version that both nodes know, by API key; -1 if there is none. Null until the node has answered
-         * ApiVersions.
-         */
+        /** See {@link Greeting#versions}. */
         private short[] versions;
 
+        private InetAddress remote;
         private String whyBroken;
         private boolean flushPosted;
 
         @Override
-        public void channelActive(ChannelHandlerContext context) {
+        public void handlerAdded(ChannelHandlerContext context) {
             this.context = context;
-            link = this;
-            connecting = false;
-            if (closed) {
-                context.close();
-                return;
-            }
-            askVersions(ApiKey.API_VERSIONS.highestVersion());
-        }
-
-        private void askVersions(short version) {
-            var request = new ApiVersionsRequest()
-                    .clientSoftwareName("barnabas")
-                    .clientSoftwareVersion(settings.softwareVersion());
-            long deadlineNanos = nowNanos() + TimeUnit.MILLISECONDS.toNanos(CONNECT_TIMEOUT_MS);
-            write(new PeerCall(request, CONNECT_TIMEOUT_MS, deadlineNanos, null), version);
-            checkAt(deadlineNanos);
         }
 
         private void flushSoon() {
@@ -388,19 +354,18 @@ final class PeerConnection {
         public void channelRead(ChannelHandlerContext context, Object message) {
             var frame = (Frame) message;
             var call = sent.peek();
-            if (whyBroken != null || call == null) {
+            if (link != this || whyBroken != null || call == null) {
                 frame.release();
                 broken("it sent a response without a request");
                 return;
             }
             ApiMessage response;
             try {
-                response = decode(
-                        call, call.use == null ? copy(frame) : frame.bytes().nioBuffer());
+                response = call.decode(
+                        call.use == null ? copy(frame) : frame.bytes().nioBuffer());
             } catch (MalformedMessageException e) {
                 frame.release();
-                broken("its response to " + call.api.title() + " v" + call.version + " is malformed: "
-                        + e.getMessage());
+                broken(call.whyMalformed(e));
                 return;
             }
             sent.poll();
@@ -409,11 +374,7 @@ final class PeerConnection {
                 lend(frame, response, call);
             } else {
                 frame.release();
-                if (versions == null) {
-                    negotiated((ApiVersionsResponse) response, call.version);
-                } else {
-                    call.answer.complete(response);
-                }
+                call.answer.complete(response);
             }
             resume();
         }
@@ -435,55 +396,6 @@ final class PeerConnection {
             });
         }
 
-        private ApiMessage decode(PeerCall call, ByteBuffer bytes) {
-            var reader = new WireReader(bytes, RequestDecoder.MAX_HEAP_BYTES);
-            var header = ResponseHeader.read(reader, call.api.responseHeaderVersion(call.version));
-            if (header.correlationId() != call.correlationId) {
-                throw new MalformedMessageException(
-                        "it has the correlation id " + header.correlationId() + " instead of " + call.correlationId);
-            }
-            boolean isUnknownVersion = call.api == ApiKey.API_VERSIONS
-                    && bytes.limit() >= Integer.BYTES + Short.BYTES
-                    && bytes.getShort(Integer.BYTES) == ErrorCode.UNSUPPORTED_VERSION.code();
-            return call.api.readResponse(reader, isUnknownVersion ? 0 : call.version);
-        }
-
-        /**
-         * Handles the response to ApiVersions. An older node responds in v0, with the versions of ApiVersions that it
-         * supports (KIP-511).
-         */
-        private void negotiated(ApiVersionsResponse response, short asked) {
-            if (response.errorCode() == ErrorCode.UNSUPPORTED_VERSION.code() && asked > 0) {
-                short known = response.apiKeys().stream()
-                        .filter(api -> api.apiKey() == ApiKey.API_VERSIONS.id())
-                        .map(api -> api.maxVersion())
-                        .findFirst()
-                        .orElse((short) 0);
-                askVersions((short) Math.max(0, Math.min(known, asked - 1)));
-            } else if (response.errorCode() != ErrorCode.NONE.code()) {
-                broken("it answered ApiVersions with " + ErrorCode.of(response.errorCode()));
-            } else {
-                versions = common(response);
-                failedAttempts = 0;
-                reported = false;
-            }
-        }
-
-        private static short[] common(ApiVersionsResponse response) {
-            var apis = ApiKey.values();
-            var common = new short[apis[apis.length - 1].id() + 1];
-            Arrays.fill(common, (short) -1);
-            for (var offered : response.apiKeys()) {
-                ApiKey.of(offered.apiKey()).ifPresent(api -> {
-                    int newest = Math.min(api.highestVersion(), offered.maxVersion());
-                    if (newest >= Math.max(api.lowestVersion(), offered.minVersion())) {
-                        common[api.id()] = (short) newest;
-                    }
-                });
-            }
-            return common;
-        }
-
         @Override
         public void closing(SocketAddress from, String why) {
             broken(why);
@@ -492,6 +404,11 @@ final class PeerConnection {
         @Override
         public String explainSize(int sizeBytes, int maxBytes) {
             return "it sent a response of " + sizeBytes + " bytes, which is not between 0 and " + maxBytes;
+        }
+
+        private void shun(String why) {
+            shunned = remote;
+            broken(why);
         }
 
         /** Closes the connection. The requests without a response fail. */
@@ -519,16 +436,11 @@ final class PeerConnection {
             }
             link = null;
             sentBytes = 0;
-            boolean wasUsable = versions != null;
             String why = whyBroken == null ? "it closed the connection" : whyBroken;
             LOG.debug("The connection to {} for {} is closed: {}", PeerConnection.this, lane, why);
             backOff();
             failAll(sent, why, true);
-            if (wasUsable) {
-                resume();
-            } else {
-                failAll(waiting, why, false);
-            }
+            resume();
         }
     }
 }

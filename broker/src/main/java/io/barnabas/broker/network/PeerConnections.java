@@ -33,7 +33,7 @@ public final class PeerConnections implements Peers {
     private final ConnectionLimits limits;
     private final PeerSettings settings;
     private final IntFunction<HostPort> addresses;
-    private final Executor resolvers;
+    private final HostNames names;
     private final Map<Target, PeerConnection> connections = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -42,19 +42,33 @@ public final class PeerConnections implements Peers {
     /**
      * @param threads closed by the caller, after this object
      * @param addresses the address of a node, asked before each attempt to connect; null if it is unknown
-     * @param resolvers looks up host names, which may take long
      */
+    public PeerConnections(
+            IoThreads threads, ConnectionLimits limits, PeerSettings settings, IntFunction<HostPort> addresses) {
+        this(threads, limits, settings, addresses, HostNames.SYSTEM);
+    }
+
+    /** @param resolvers looks up host names, which may take long */
     public PeerConnections(
             IoThreads threads,
             ConnectionLimits limits,
             PeerSettings settings,
             IntFunction<HostPort> addresses,
             Executor resolvers) {
+        this(threads, limits, settings, addresses, new HostNames(resolvers));
+    }
+
+    PeerConnections(
+            IoThreads threads,
+            ConnectionLimits limits,
+            PeerSettings settings,
+            IntFunction<HostPort> addresses,
+            HostNames names) {
         this.threads = threads;
         this.limits = limits;
         this.settings = settings;
         this.addresses = addresses;
-        this.resolvers = resolvers;
+        this.names = names;
     }
 
     @Override
@@ -71,11 +85,16 @@ public final class PeerConnections implements Peers {
                 connection(nodeId, Lane.BULK).send(request, timeoutMs, response -> use.apply((FetchResponse) response));
     }
 
+    @Override
+    public void tryAnotherAddress(int nodeId, Lane lane) {
+        connection(nodeId, lane).tryAnotherAddress();
+    }
+
     private PeerConnection connection(int nodeId, Lane lane) {
         var connection = connections.computeIfAbsent(
                 new Target(nodeId, lane),
                 target -> new PeerConnection(
-                        nodeId, lane, threads, limits, settings, () -> addresses.apply(nodeId), resolvers));
+                        nodeId, lane, threads, limits, settings, () -> addresses.apply(nodeId), names));
         if (closed) {
             // close() may have missed a connection that was created meanwhile.
             connection.close();

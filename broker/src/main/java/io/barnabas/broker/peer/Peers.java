@@ -12,6 +12,9 @@ import io.barnabas.protocol.wire.ApiMessage;
  * lost. Any thread; never blocks.
  */
 public interface Peers extends AutoCloseable {
+    /** The name of the software in the ApiVersions requests of nodes. It tells them from clients. */
+    String SOFTWARE_NAME = "barnabas";
+
     /**
      * Sends a request in the newest version that both nodes know. Requests of one lane reach a node in the order in
      * which they were sent, and several can be in flight. Not for requests that have no response (Produce with acks=0).
@@ -37,6 +40,12 @@ public interface Peers extends AutoCloseable {
             int nodeId, FetchRequest request, long timeoutMs, Function<FetchResponse, CompletionStage<Void>> use) {
         return this.<FetchResponse>send(nodeId, Lane.BULK, request, timeoutMs).thenCompose(use);
     }
+
+    /**
+     * Closes a connection, and prefers another address of the host for the next one. The name of a bootstrap server may
+     * stand for several nodes, and the one that answers may be of no use.
+     */
+    default void tryAnotherAddress(int nodeId, Lane lane) {}
 
     /** Closes all connections. Requests without a response fail. */
     @Override

@@ -3,6 +3,7 @@ package io.barnabas.broker.handler.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -13,6 +14,7 @@ import io.barnabas.broker.handler.Declaration;
 import io.barnabas.broker.handler.Handler;
 import io.barnabas.broker.handler.Ordering;
 import io.barnabas.broker.handler.RequestContext;
+import io.barnabas.broker.peer.Peers;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
@@ -29,7 +31,7 @@ import io.barnabas.protocol.message.ApiVersionsResponse.ApiVersion;
  *   <li>below v4: features whose range begins at 0 are left out, since clients reject them (KAFKA-17492)
  * <li>v5: the ids of the cluster and the node that the client wants to reach. If only one of them is set, the client
  * gets INVALID_REQUEST. If they are not those of this broker, it gets REBOOTSTRAP_REQUIRED and starts again with its
- * bootstrap servers (KIP-1242)
+ * bootstrap servers (KIP-1242). Kafka's controllers do not check the ids, so ours check only those that other nodes send
  * </ul>
  */
 public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
@@ -40,15 +42,39 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
     private final Supplier<List<Handler<?>>> handlers;
     private final Features features;
     private final Cluster cluster;
+    private final boolean checksClients;
+    private final Consumer<RequestContext> onNode;
 
     /**
+     * Creates the handler for the listeners of a broker.
+     *
      * @param handlers all handlers, this one included
-     * @param cluster null on a controller listener, where Kafka does not check which node the client wants to reach
      */
     public ApiVersionsHandler(Supplier<List<Handler<?>>> handlers, Features features, Cluster cluster) {
+        this(handlers, features, cluster, true, context -> {});
+    }
+
+    private ApiVersionsHandler(
+            Supplier<List<Handler<?>>> handlers,
+            Features features,
+            Cluster cluster,
+            boolean checksClients,
+            Consumer<RequestContext> onNode) {
         this.handlers = handlers;
         this.features = features;
         this.cluster = cluster;
+        this.checksClients = checksClients;
+        this.onNode = onNode;
+    }
+
+    /**
+     * Creates the handler for controller listeners.
+     *
+     * @param onNode called with the first request of a connection from another node
+     */
+    public static ApiVersionsHandler ofController(
+            Supplier<List<Handler<?>>> handlers, Features features, Cluster cluster, Consumer<RequestContext> onNode) {
+        return new ApiVersionsHandler(handlers, features, cluster, false, onNode);
     }
 
     @Override
@@ -70,10 +96,15 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
                     || !SOFTWARE.matcher(request.clientSoftwareVersion()).matches()) {
                 return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_REQUEST));
             }
-            if (cluster != null && isMeantForAnother(request)) {
+            boolean isOfNode = request.clientSoftwareName().equals(Peers.SOFTWARE_NAME);
+            if ((checksClients || isOfNode) && isMeantForAnother(request)) {
                 return CompletableFuture.completedFuture(failure(context, request, ErrorCode.REBOOTSTRAP_REQUIRED));
             }
             context.connection().software(request.clientSoftwareName(), request.clientSoftwareVersion());
+            if (isOfNode) {
+                context.connection().markAsOfNode();
+                onNode.accept(context);
+            }
         }
         var response = new ApiVersionsResponse();
         for (Handler<?> handler : handlers.get()) {

@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -45,7 +46,7 @@ final class Connection implements AutoCloseable {
     private final String clientId;
     private final int responseMs;
     private final Consumer<String> notices;
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
     private final Map<Short, ApiVersionsResponse.ApiVersion> versions = new HashMap<>();
@@ -65,11 +66,10 @@ final class Connection implements AutoCloseable {
         this.clientId = clientId;
         this.responseMs = responseMs;
         this.notices = notices;
+        socket = connect(address, Math.min(CONNECT_TIMEOUT_MS, responseMs));
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(responseMs);
-            socket.connect(
-                    new InetSocketAddress(address.host(), address.port()), Math.min(CONNECT_TIMEOUT_MS, responseMs));
             in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
             out = socket.getOutputStream();
             send(
@@ -82,6 +82,27 @@ final class Connection implements AutoCloseable {
             socket.close();
             throw e;
         }
+    }
+
+    /**
+     * Tries all addresses of the host. One name may stand for all brokers, or have an address for IPv6 that the broker
+     * does not use.
+     *
+     * @throws IOException the failure of the first address, if none accepts the connection
+     */
+    private static Socket connect(Address address, int timeoutMs) throws IOException {
+        IOException first = null;
+        for (var candidate : InetAddress.getAllByName(address.host())) {
+            var socket = new Socket();
+            try {
+                socket.connect(new InetSocketAddress(candidate, address.port()), timeoutMs);
+                return socket;
+            } catch (IOException e) {
+                socket.close();
+                first = first == null ? e : first;
+            }
+        }
+        throw first;
     }
 
     Address address() {
