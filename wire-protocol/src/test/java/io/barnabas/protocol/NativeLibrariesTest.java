@@ -12,7 +12,7 @@ class NativeLibrariesTest {
         assertEquals(
                 "The native library for zstd cannot be loaded (failed to map segment from shared object). If "
                         + System.getProperty("java.io.tmpdir")
-                        + " is mounted noexec, set KAFKA_OPTS=-Djava.io.tmpdir=DIR to another directory",
+                        + " is mounted noexec, set JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR to another directory",
                 NativeLibraries.whyMissing("zstd", new ExceptionInInitializerError(first)));
     }
 }

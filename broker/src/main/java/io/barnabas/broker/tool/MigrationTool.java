@@ -12,9 +12,11 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.migration.Adoption;
 import io.barnabas.broker.migration.HandBack;
+import io.barnabas.protocol.NativeLibraries;
 import io.barnabas.storage.file.FileFailure;
 
 /**
@@ -66,10 +68,14 @@ public final class MigrationTool {
             var options = Arguments.parse(args.subList(2, args.size()), List.of(), List.of(YES));
             var config = BrokerConfig.load(file, Map.of());
             var tool = new MigrationTool(config, file, options.has(YES), out, err);
+            NativeLibraries.findPlace(config.logDirs());
+            var owner = DataOwner.of(config);
             try {
                 return args.get(0).equals("adopt") ? tool.adopt() : tool.handBack();
             } catch (IOException e) {
                 err.println(FileFailure.explain(e, directoryOf(e, config)));
+            } finally {
+                owner.receiveNewFiles().forEach(err::println);
             }
         } catch (Arguments.UsageException e) {
             err.println(USAGE);
