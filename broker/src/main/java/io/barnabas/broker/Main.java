@@ -6,8 +6,11 @@ import java.util.Map;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.format.DataOwner;
+import io.barnabas.broker.format.EmptyVolumes;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.logging.SignalLog;
+import io.barnabas.protocol.NativeLibraries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class Main {
     private static final String USAGE = "USAGE: barnabas start FILE [--override KEY=VALUE]...";
     private static final String OVERRIDE = "--override";
+    /** The container image sets this system property. With it, every kind of node formats its empty volumes. */
+    private static final String DEFAULT_CLUSTER_ID = "barnabas.default.cluster.id";
+
     private static final int FAILED = 1;
 
     private Main() {}
@@ -72,6 +78,15 @@ public final class Main {
                         arguments.file);
         var config = BrokerConfig.load(arguments.file, arguments.overrides);
         SignalLog.start();
+        DataOwner.warnIfRoot(config);
+        var defaultClusterId = System.getProperty(DEFAULT_CLUSTER_ID);
+        if (defaultClusterId != null) {
+            EmptyVolumes.format(config, defaultClusterId);
+        }
+        NativeLibraries.findPlace(config.logDirs()).ifPresent(place -> log().info(
+                        "Native libraries are unpacked into {}, because they cannot be loaded from {}",
+                        place,
+                        System.getProperty("java.io.tmpdir")));
         var broker = Broker.start(config, Main::halt);
         Runtime.getRuntime().addShutdownHook(new Thread(broker::close, "shutdown"));
         return broker;

@@ -5,6 +5,7 @@ import java.util.concurrent.CountDownLatch;
 
 import io.barnabas.broker.network.IoThreads;
 import io.barnabas.metadata.quorum.QuorumPreload;
+import io.barnabas.protocol.NativeLibraries;
 import io.barnabas.protocol.Uuid;
 
 /**
@@ -37,13 +38,17 @@ final class Preload {
         // The first random id makes the JDK initialise many of its own classes.
         Uuid.random();
         QuorumPreload.descriptions();
+        // Otherwise, epoll must wait until the main thread has found another place for its library.
+        boolean loadsEpoll = NativeLibraries.fitTemporaryDirectory();
         try {
             loggers.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return;
         }
-        IoThreads.preload();
+        if (loadsEpoll) {
+            IoThreads.preload();
+        }
         QuorumPreload.messages();
     }
 }

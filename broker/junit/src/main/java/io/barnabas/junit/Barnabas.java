@@ -6,10 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.protocol.NativeLibraries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ public final class Barnabas implements AutoCloseable {
 
     private Barnabas(Map<String, String> config) throws IOException {
         QuietLogs.start();
+        NativeLibraries.findPlace(List.of());
         folder = Files.createTempDirectory("barnabas-");
         try {
             broker = Broker.start(BrokerConfig.of(completed(config)), this::giveUp);

@@ -5,6 +5,7 @@ import java.util.List;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.protocol.NativeLibraries;
 
 /**
  * The program behind the commands of {@code bin/barnabas} that talk to brokers, such as "topic list", and behind Kafka's
@@ -15,6 +16,7 @@ public final class Tools {
 
     public static void main(String[] arguments) {
         var words = List.of(arguments);
+        NativeLibraries.findPlace(List.of());
         var streams = Streams.standard();
         System.exit(
                 Scripts.has(words.get(0))

@@ -18,11 +18,13 @@ public final class DescriptorShortage {
 
     private DescriptorShortage() {}
 
-    /** Whether the system reported EMFILE or ENFILE. Java tells these errors only by the text of the message. */
+    /** Whether the system reported EMFILE or ENFILE. Java tells these errors only by the text of the message, which the start script keeps in English. */
     public static boolean caused(Throwable failure) {
         for (var cause = failure; cause != null; cause = cause.getCause()) {
+            var words = String.valueOf(cause.getMessage());
+            // The second text is that of musl, the C library of Alpine Linux.
             if (cause instanceof IOException
-                    && String.valueOf(cause.getMessage()).contains("Too many open files")) {
+                    && (words.contains("Too many open files") || words.contains("No file descriptors available"))) {
                 return true;
             }
         }

@@ -1,0 +1,152 @@
+package io.barnabas.broker.tool;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+import io.barnabas.broker.tool.Distribution.Answer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.barnabas.broker.tool.Distribution.BIN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The distribution works with the options, JDKs, languages and mounts that users have. */
+class JvmAndSystemIT {
+    private static final long MIB = 1 << 20;
+    private static final List<String> CODECS = List.of("gzip", "snappy", "lz4", "zstd");
+
+    @TempDir
+    Path dir;
+
+    private Answer barnabas(Map<String, String> environment, String... args) throws Exception {
+        var all = new HashMap<>(environment);
+        all.put("LOG_DIR", dir.toString());
+        return Distribution.run(dir, all, BIN.resolve("barnabas"), args);
+    }
+
+    /** The flags with which the JVM of a broker would run. It ends before the broker starts. */
+    private String flags(String variable, String options) throws Exception {
+        var environment = new HashMap<>(Map.of("KAFKA_OPTS", "-XX:+PrintCommandLineFlags -version"));
+        environment.merge(variable, options, (print, given) -> given + " " + print);
+        var answer = barnabas(environment, "start");
+        assertEquals(0, answer.code(), answer::text);
+        assertFalse(answer.text().contains("warning"), answer::text);
+        return answer.text();
+    }
+
+    @Test
+    void theUsersCollectorIsUsedWhereverItIsSet() throws Exception {
+        for (var variable : List.of(
+                "KAFKA_HEAP_OPTS",
+                "KAFKA_JVM_PERFORMANCE_OPTS",
+                "KAFKA_GC_LOG_OPTS",
+                "KAFKA_OPTS",
+                "JAVA_TOOL_OPTIONS",
+                "JDK_JAVA_OPTIONS",
+                "_JAVA_OPTIONS")) {
+            assertFalse(flags(variable, "-Da=b -XX:+UseG1GC").contains("+UseSerialGC"), variable);
+        }
+        var file = Files.writeString(dir.resolve("options"), "-XX:+UseParallelGC\n");
+        assertTrue(flags("KAFKA_OPTS", "@" + file).contains("+UseParallelGC"));
+        assertTrue(flags("KAFKA_OPTS", "-XX:VMOptionsFile=" + file).contains("+UseParallelGC"));
+        Files.writeString(file, "# -XX:+UseParallelGC\n-XX:+UseMaximumCompactionOnSystemGC\n");
+        assertTrue(flags("KAFKA_OPTS", "@" + file).contains("+UseSerialGC"));
+
+        var tool = barnabas(Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC"), "storage", "random-uuid");
+        assertEquals(0, tool.code(), tool::text);
+    }
+
+    /** The JVM treats MaxRAM like the limit of a container. Direct memory is limited to the size of the heap. */
+    @Test
+    void heapAndDirectMemoryFitTheMemoryLimit() throws Exception {
+        for (long limit : List.of(256 * MIB, 512 * MIB, 2_048 * MIB)) {
+            long heap = heap("-XX:MaxRAM=" + limit);
+            assertTrue(heap >= limit / 4 && 2 * heap + 128 * MIB <= limit, heap + " bytes of " + limit);
+        }
+        assertEquals(1_024 * MIB, heap("-XX:MaxRAM=64g"));
+        assertEquals(3_072 * MIB, heap("-XX:MaxRAM=64g -Xmx3g"));
+    }
+
+    private long heap(String options) throws Exception {
+        var found = Pattern.compile("-XX:MaxHeapSize=(\\d+)").matcher(flags("KAFKA_OPTS", options));
+        assertTrue(found.find());
+        return Long.parseLong(found.group(1));
+    }
+
+    @Test
+    void aNewerJavaGetsNoOptionThatItMayRefuse() throws Exception {
+        var java = Files.createDirectories(dir.resolve("java/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
+        assertTrue(java.toFile().setExecutable(true));
+        for (var version : List.of("25.0.3", "26", "27-ea", "31.0.1")) {
+            Files.writeString(dir.resolve("java/release"), "JAVA_VERSION=\"" + version + "\"\n");
+            var options = barnabas(Map.of("JAVA_HOME", dir.resolve("java").toString()), "storage")
+                    .text();
+            boolean isTested = version.startsWith("25");
+            assertFalse(options.contains("PerfDataSamplingInterval"), options);
+            assertEquals(isTested, options.contains("unsafe-memory-access=allow"), options);
+            assertEquals(!isTested, options.contains("+IgnoreUnrecognizedVMOptions"), options);
+        }
+    }
+
+    /** The C library translates only on machines that have this locale. */
+    @Test
+    void errorsOfTheSystemAreRecognisedInAnyLanguage() throws Exception {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            var german = Map.of("LC_ALL", "de_DE.UTF-8", "LANGUAGE", "de");
+            var answer = barnabas(german, "start", "--port", Integer.toString(taken.getLocalPort()));
+            assertTrue(answer.text().contains("is taken (Address already in use)"), answer::text);
+        }
+    }
+
+    /** A missing directory stands in for one that is mounted noexec, which takes root. The container tests have one. */
+    @Test
+    @Tag("slow")
+    void allCodecsWorkInTurkishWithoutATemporaryDirectory() throws Exception {
+        assertServes("-Duser.language=tr -Duser.country=TR -Djava.io.tmpdir=" + dir.resolve("missing"));
+    }
+
+    private void assertServes(String options) throws Exception {
+        var environment = Map.of("JAVA_TOOL_OPTIONS", options);
+        try {
+            var started = barnabas(environment, "start", "-daemon", "--port", "0");
+            var address = Pattern.compile("running at (\\S+)\\. ").matcher(started.text());
+            assertTrue(address.find(), started::text);
+            for (var codec : CODECS) {
+                Map<String, Object> settings = Map.of("bootstrap.servers", address.group(1), "compression.type", codec);
+                try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                    producer.send(new ProducerRecord<>("TITLE", codec)).get(60, TimeUnit.SECONDS);
+                }
+            }
+            var read = barnabas(
+                    environment,
+                    "kafka-console-consumer",
+                    "--bootstrap-server=" + address.group(1),
+                    "--topic=TITLE",
+                    "--from-beginning",
+                    "--max-messages=" + CODECS.size());
+            assertEquals(CODECS, read.text().lines().filter(CODECS::contains).toList(), read::text);
+        } finally {
+            barnabas(Map.of(), "stop", "--data", "data");
+        }
+        var log = Files.readString(dir.resolve("server.log"));
+        assertFalse(log.contains("The native library") || log.contains(" ERROR "), log);
+        assertTrue(log.matches("\\p{ASCII}*") && log.contains(" INFO "), log);
+        try (var files = Files.walk(dir.resolve("data"))) {
+            files.forEach(file -> assertTrue(file.getFileName().toString().matches("\\p{ASCII}*"), file::toString));
+        }
+    }
+}
