@@ -53,6 +53,8 @@ final class RealEnvironment implements BrokerEnvironment {
     RealEnvironment(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry) {
         this.telemetry = telemetry;
         this.limits = limits;
+        limits.interBrokerListener(
+                config.interBrokerListenerName(), config.brokerListeners().size() == 1);
         network = new NetworkServer(ioThreads, BoundListeners.settings(config), limits);
         listeners = new BoundListeners(config, config.brokerListeners(), network);
         peerSettings = PeerSettings.of("broker-" + config.nodeId(), Build.read().version());

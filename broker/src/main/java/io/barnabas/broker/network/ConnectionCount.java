@@ -1,25 +1,28 @@
 package io.barnabas.broker.network;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.netty.channel.ChannelHandler.Sharable;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-
 /**
- * Limits the connections to {@code max.connections} and to the number of file descriptors. A connection above the limit
- * is closed as soon as it is accepted.
+ * The connections to the listeners of a broker, or to those of a controller, and the limits of their number. {@link
+ * Admission} applies them. Any thread.
  */
-@Sharable
-final class ConnectionCount extends ChannelInboundHandlerAdapter {
-    private final ClosingLog closings;
-    private final AtomicInteger open = new AtomicInteger();
-    private volatile int max;
-    private volatile int descriptors = Integer.MAX_VALUE;
+final class ConnectionCount {
+    private static final int MAX_UNDECIDED = 16;
 
-    ConnectionCount(int max, ClosingLog closings) {
+    private final Slots descriptors;
+    private final Slots reserve = new Slots();
+    private final AtomicInteger open = new AtomicInteger();
+    /** Connections above a limit that have not said yet whether they come from a node; the oldest first. */
+    private final Set<Admission> undecided = new LinkedHashSet<>();
+
+    private volatile int max;
+
+    /** @param descriptors those that all listeners of the process share */
+    ConnectionCount(int max, Slots descriptors) {
         this.max = max;
-        this.closings = closings;
+        this.descriptors = descriptors;
     }
 
     /** Changes {@code max.connections}. Open connections are not closed. */
@@ -27,37 +30,49 @@ final class ConnectionCount extends ChannelInboundHandlerAdapter {
         max = next;
     }
 
-    /** Sets the number of connections for which there are file descriptors. */
-    void descriptors(int count) {
-        descriptors = count;
+    int max() {
+        return max;
+    }
+
+    Slots descriptors() {
+        return descriptors;
+    }
+
+    /** Descriptors for connections from other nodes, when clients have taken all others. */
+    Slots reserve() {
+        return reserve;
     }
 
     int open() {
         return open.get();
     }
 
-    @Override
-    public void channelActive(ChannelHandlerContext context) {
-        int count = open.incrementAndGet();
-        if (count > max) {
-            closings.closing(context.channel().remoteAddress(), "max.connections=" + max + " is reached");
-            context.close();
-        } else if (count > descriptors) {
-            closings.closing(
-                    context.channel().remoteAddress(),
-                    descriptors
-                            + " are open, and the remaining file descriptors are reserved for files. Raise the limit"
-                            + " of open files:"
-                            + " `ulimit -n`, or LimitNOFILE of a systemd unit");
-            context.close();
-        } else {
-            context.fireChannelActive();
-        }
+    /** Counts a connection, and returns how many there are with it. */
+    int opened() {
+        return open.incrementAndGet();
     }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext context) {
+    void closed() {
         open.decrementAndGet();
-        context.fireChannelInactive();
+    }
+
+    /**
+     * Notes a connection that must wait for its first request. A node sends that at once, so the oldest connection makes
+     * room if there are too many.
+     *
+     * @return the connection to close; null if there is none
+     */
+    synchronized Admission undecided(Admission connection) {
+        undecided.add(connection);
+        if (undecided.size() <= MAX_UNDECIDED) {
+            return null;
+        }
+        var oldest = undecided.iterator().next();
+        undecided.remove(oldest);
+        return oldest;
+    }
+
+    synchronized void decided(Admission connection) {
+        undecided.remove(connection);
     }
 }

@@ -24,17 +24,20 @@ record ConnectionPipeline(
 
     void addTo(Channel channel, Connection connection) {
         var closings = limits.closings();
-        var responses = new ResponseSequencer(
-                failures, counts, requestThreads, limits, limits.unsent().of(channel));
+        var responses = new ResponseSequencer(failures, counts, requestThreads, limits, channel);
         var frames = new FrameDecoder(settings.requestMaxBytes(), limits.memory(), responses::takesMore, closings);
+        var admission = new Admission(limits.count(), limits.roleOf(connection.listenerName()), closings, () -> {
+            frames.use(limits.ofNodes().frames());
+            responses.use(limits.ofNodes());
+        });
         responses.source(frames);
         channel.config().setRecvByteBufAllocator(new FrameReads(frames));
         channel.pipeline()
                 .addLast(
-                        limits.count(),
+                        admission,
                         new IdleCloser(settings.maxIdleMs(), limits.nanoTime()),
                         frames,
-                        new RequestDecoder(registry, connection, closings),
+                        new RequestDecoder(registry, connection, admission, closings),
                         responses);
     }
 }

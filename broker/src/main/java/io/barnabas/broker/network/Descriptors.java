@@ -10,14 +10,17 @@ import com.sun.management.UnixOperatingSystemMXBean;
 
 /**
  * Divides the file descriptors of this process. Log files get at most a third. Connections get the rest, except those
- * that the JVM, the metadata and the listeners use.
+ * that the JVM, the metadata and the listeners use, and those that are reserved for connections between nodes.
  */
 public final class Descriptors {
     /**
      * Reserved for files and connections that are open only for a short time: checkpoints, snapshots, the admin
-     * endpoint, connections that are about to be refused.
+     * endpoint, connections above the limit that wait for their first request.
      */
-    private static final int SPARE = 64;
+    private static final int SPARE = 96;
+
+    /** There is a reserve for connections to the controller, one for those to the broker, and one for outgoing ones. */
+    private static final int RESERVES = 3;
 
     /** The beginning of the line with the limit in {@code /proc/self/limits}. The soft limit follows it. */
     private static final String OPEN_FILES = "Max open files";
@@ -39,7 +42,13 @@ public final class Descriptors {
      * @param logFilesToOpen how many more log files may be open later
      */
     public static int forConnections(int logFilesToOpen) {
-        return (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit() - open() - logFilesToOpen - SPARE));
+        return (int) Math.max(
+                1, Math.min(Integer.MAX_VALUE, limit() - open() - logFilesToOpen - SPARE - RESERVES * forNodes()));
+    }
+
+    /** The size of each reserve for connections between nodes. Two nodes have up to four connections of each kind. */
+    static int forNodes() {
+        return (int) Math.max(12, Math.min(2_048, limit() / 32));
     }
 
     /**

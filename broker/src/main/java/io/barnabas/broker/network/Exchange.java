@@ -21,7 +21,7 @@ final class Exchange {
     private static final int SMALL_BYTES = 4 << 10;
 
     private final Request request;
-    private final RequestMemory heap;
+    private final MessageMemory heap;
     private final int requestBytes;
     private final long sinceNs;
     private ApiMessage message;
@@ -43,7 +43,7 @@ final class Exchange {
      * @param heap the memory for the messages of all requests in progress
      * @param nowNs when the request arrived
      */
-    Exchange(Request request, RequestMemory heap, long nowNs) {
+    Exchange(Request request, MessageMemory heap, long nowNs) {
         this.heap = heap;
         this.sinceNs = nowNs;
         this.request = request;
@@ -103,12 +103,12 @@ final class Exchange {
     private synchronized void takeHeap(long bytes) {
         if (abandoned) {
             message = null;
-        } else if (heap.take(bytes, bytes)) {
+        } else if (heap.take(bytes)) {
             heapBytes = bytes;
         } else {
             throw new MalformedMessageException(context().describe() + " needs " + bytes
                     + " bytes of memory, but the limit for all such requests in progress is "
-                    + heap.mostBytes(bytes) + ". Raise -Xmx if this happens often");
+                    + heap.mostBytes(bytes) + ". Raise -Xmx in KAFKA_HEAP_OPTS if this happens often");
         }
     }
 

@@ -2,12 +2,8 @@ package io.barnabas.broker.network;
 
 import io.netty.buffer.ByteBuf;
 
-/**
- * The bytes of one request.
- *
- * @param takenBytes the size reserved in {@code memory}, which {@link #release} gives back
- */
-record Frame(ByteBuf bytes, RequestMemory memory, int takenBytes) {
+/** The bytes of one request, and the memory that is reserved for them. */
+record Frame(ByteBuf bytes, Reservation memory) {
     int sizeBytes() {
         return bytes.readableBytes();
     }
@@ -15,8 +11,6 @@ record Frame(ByteBuf bytes, RequestMemory memory, int takenBytes) {
     /** Releases the bytes. Call it once, when nothing refers to them any more. */
     void release() {
         bytes.release();
-        if (takenBytes > 0) {
-            memory.give(takenBytes);
-        }
+        memory.release();
     }
 }

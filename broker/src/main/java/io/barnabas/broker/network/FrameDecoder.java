@@ -2,6 +2,9 @@ package io.barnabas.broker.network;
 
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.netty.buffer.ByteBuf;
@@ -12,33 +15,52 @@ import io.netty.channel.ChannelPromise;
 /**
  * Splits the bytes of a connection into frames, which are requests of clients or responses of other nodes: a signed
  * 32-bit size, then that many bytes. If one read contains the whole frame, the frame is a slice of it. A longer frame
- * is gathered in its own buffer, and {@link FrameReads} reads the rest from the socket directly into it. This buffer
- * starts small, or as large as the last frame that was gathered on this connection, and grows as bytes arrive. A client
- * that announces a large size but sends nothing therefore uses little memory.
+ * is gathered in its own buffer, and {@link FrameReads} reads the rest from the socket directly into it. Memory for the
+ * whole frame is reserved when its beginning has arrived, or at once if the last frame was about as large. A client that
+ * announces a large size but sends nothing therefore uses little memory.
  *
- * <p>The connection is closed if the size is negative or above the limit, or if there is no
- * memory for a part of the frame. While earlier requests are unanswered, the bytes that were already read wait here,
- * and nothing more is read.
+ * <p>While earlier requests are unanswered, or other connections use the memory, the bytes that were already read wait
+ * here, and nothing more is read. The connection is closed if the size is negative or above a limit, or if its frame
+ * hardly advances while others wait for the memory.
  */
 final class FrameDecoder extends ChannelDuplexHandler {
-    private static final int FIRST_GATHER_BYTES = 64 << 10;
-    private static final int MAX_TRUSTED_BYTES = 1 << 20;
+    static final String MORE_MEMORY = "Raise -Xmx in KAFKA_HEAP_OPTS, or -XX:MaxDirectMemorySize where that is set,";
+    /** A frame up to this size never waits for memory. */
+    static final int UNCOUNTED_BYTES = 4 << 10;
+
+    static final long PROGRESS_CHECK_MS = 10_000;
+    /** While others wait, a frame must advance fast enough to arrive within this many checks. */
+    private static final int MAX_CHECKS = 30;
+
+    private static final int BEGINNING_BYTES = 64 << 10;
+    private static final int MAX_TRUSTED_BYTES = 2 << 20;
 
     private final int maxSizeBytes;
-    private final RequestMemory memory;
     private final BooleanSupplier takesMore;
     private final Closings closings;
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
+    private RequestMemory memory;
     private ChannelHandlerContext context;
     private boolean resumePosted;
     private boolean decoding;
     private int prefixBytes;
     private int sizeBytes;
+    /** The size of the frame that is being gathered; 0 if there is none. */
+    private int frameBytes;
+    /** Null until there is memory for it. */
     private ByteBuf gathered;
-    private int takenBytes;
+
+    private Reservation beginning = Reservation.NONE;
+    /** The memory for the whole frame, which may not be granted yet; null if it was not asked for. */
+    private Reservation whole;
     /** Size of the last frame that was gathered; the next one probably has a similar size. */
     private int sentBytes;
 
+    private Future<?> progressCheck;
+    /** How much of the frame had arrived at the last check; -1 if it had no memory then. */
+    private int checkedBytes;
+
+    private boolean disconnected;
     private boolean refused;
 
     /** Receives the reason when a connection is closed because of an invalid frame. */
@@ -56,6 +78,16 @@ final class FrameDecoder extends ChannelDuplexHandler {
         this.memory = memory;
         this.takesMore = takesMore;
         this.closings = closings;
+    }
+
+    /** Takes the memory for further frames from somewhere else. */
+    void use(RequestMemory other) {
+        memory = other;
+    }
+
+    /** Whether a frame that begins now may have to wait. */
+    boolean isShortOfMemory() {
+        return memory.isScarce();
     }
 
     @Override
@@ -85,7 +117,7 @@ final class FrameDecoder extends ChannelDuplexHandler {
         if (gathered == null || refused || !waiting.isEmpty() || !takesMore.getAsBoolean()) {
             return null;
         }
-        return gathered.isWritable() || grow(gathered.capacity()) ? gathered : null;
+        return hasRoom() ? gathered : null;
     }
 
     /**
@@ -117,9 +149,7 @@ final class FrameDecoder extends ChannelDuplexHandler {
             for (ByteBuf in = waiting.peek(); in != null; in = waiting.peek()) {
                 if (refused || !in.isReadable()) {
                     waiting.poll().release();
-                } else if (mayContinue.getAsBoolean()) {
-                    advance(in);
-                } else {
+                } else if (!mayContinue.getAsBoolean() || !advance(in)) {
                     break;
                 }
             }
@@ -128,12 +158,19 @@ final class FrameDecoder extends ChannelDuplexHandler {
         }
     }
 
-    private void advance(ByteBuf in) {
-        if (gathered != null) {
-            gather(in);
-        } else if (readSize(in)) {
-            begin(in);
+    /** Returns false if the frame must wait for memory. */
+    private boolean advance(ByteBuf in) {
+        if (frameBytes == 0) {
+            if (readSize(in)) {
+                begin(in);
+            }
+        } else if (hasRoom()) {
+            gathered.writeBytes(in, Math.min(gathered.writableBytes(), in.readableBytes()));
+            completeWhenFull();
+        } else {
+            return false;
         }
+        return true;
     }
 
     private boolean readSize(ByteBuf in) {
@@ -151,61 +188,105 @@ final class FrameDecoder extends ChannelDuplexHandler {
         if (size < 0 || size > maxSizeBytes) {
             refuse(closings.explainSize(size, maxSizeBytes));
         } else if (in.readableBytes() >= size) {
-            context.fireChannelRead(new Frame(in.readRetainedSlice(size), memory, 0));
+            context.fireChannelRead(new Frame(in.readRetainedSlice(size), Reservation.NONE));
+        } else if (size > memory.maxFrameBytes()) {
+            refuse("its message has " + size + " bytes, but this node has memory for at most " + memory.maxFrameBytes()
+                    + " in one message. " + MORE_MEMORY + " to three times the size of the message");
         } else {
-            int firstBytes = Math.max(FIRST_GATHER_BYTES, Math.min(sentBytes, MAX_TRUSTED_BYTES));
-            int capacityBytes = Math.min(size, Math.max(firstBytes, in.readableBytes()));
-            if (take(capacityBytes, size)) {
-                gathered = context.alloc().directBuffer(capacityBytes, size);
-                gather(in);
-            } else {
-                refuseForMemory(size);
+            frameBytes = size;
+            checkedBytes = -1;
+        }
+    }
+
+    /** Makes room in the buffer for more bytes of the frame. Returns false if that must wait for memory. */
+    private boolean hasRoom() {
+        if (gathered != null && gathered.isWritable()) {
+            return true;
+        }
+        if (gathered == null && whole == null && !isSizeTrusted()) {
+            var first = memory.beginning(BEGINNING_BYTES);
+            if (first != null) {
+                beginning = first;
+                allocate(BEGINNING_BYTES);
+                return true;
             }
         }
-    }
-
-    private void gather(ByteBuf in) {
-        int partBytes = Math.min(gathered.maxWritableBytes(), in.readableBytes());
-        if (partBytes <= gathered.writableBytes() || grow(partBytes)) {
-            gathered.writeBytes(in, partBytes);
-            completeWhenFull();
-        } else {
-            refuseForMemory(gathered.maxCapacity());
+        if (whole == null) {
+            whole = frameBytes <= UNCOUNTED_BYTES ? Reservation.NONE : memory.whole(frameBytes, this::granted);
         }
-    }
-
-    /**
-     * Enlarges the buffer for more bytes. Its capacity at least doubles, up to the size of the frame. Returns false if
-     * there is no memory for it.
-     */
-    private boolean grow(int moreBytes) {
-        int size = gathered.maxCapacity();
-        long wantedBytes = Math.max(2L * gathered.capacity(), (long) gathered.writerIndex() + moreBytes);
-        int capacityBytes = (int) Math.min(size, wantedBytes);
-        if (!take(capacityBytes - gathered.capacity(), size)) {
+        // The rest of a frame that is complete when the client disconnects takes its memory already.
+        if (!whole.isGranted() && !(disconnected && hasArrived())) {
             return false;
         }
-        gathered.capacity(capacityBytes);
+        allocate(frameBytes);
+        beginning.release();
         return true;
     }
 
-    private boolean take(int bytes, int size) {
-        boolean had = memory.take(bytes, size);
-        takenBytes += had ? bytes : 0;
-        return had;
+    private boolean isSizeTrusted() {
+        return frameBytes <= Math.max(BEGINNING_BYTES, Math.min(2L * sentBytes, MAX_TRUSTED_BYTES));
     }
 
-    private void refuseForMemory(int size) {
-        refuse("there is not enough memory for its message of " + size + " bytes, because such messages use "
-                + memory.mostBytes(size) + " bytes already. Raise -XX:MaxDirectMemorySize");
+    private boolean hasArrived() {
+        long bytes = waiting.stream().mapToLong(ByteBuf::readableBytes).sum();
+        return bytes + (gathered == null ? 0 : gathered.writerIndex()) >= frameBytes;
+    }
+
+    private void allocate(int capacityBytes) {
+        if (gathered == null) {
+            gathered = context.alloc().directBuffer(capacityBytes, frameBytes);
+        } else {
+            gathered.capacity(capacityBytes);
+        }
+        watchProgress();
+    }
+
+    private void watchProgress() {
+        checkedBytes = -1;
+        if (progressCheck == null && frameBytes > UNCOUNTED_BYTES && !context.isRemoved()) {
+            checkProgressLater();
+        }
+    }
+
+    /** Any thread. */
+    private void granted() {
+        try {
+            context.executor().execute(() -> {
+                watchProgress();
+                resume();
+            });
+        } catch (RejectedExecutionException e) {
+            // The node is shutting down.
+        }
+    }
+
+    private void checkProgressLater() {
+        progressCheck = context.executor().schedule(this::checkProgress, PROGRESS_CHECK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void checkProgress() {
+        progressCheck = null;
+        if (whole == null ? gathered == null : !whole.isGranted()) {
+            return;
+        }
+        int arrivedBytes = gathered == null ? 0 : gathered.writerIndex();
+        if (checkedBytes >= 0 && arrivedBytes - checkedBytes < frameBytes / MAX_CHECKS && memory.isScarce()) {
+            refuse("only " + (arrivedBytes - checkedBytes) + " of the " + frameBytes
+                    + " bytes of its message arrived in " + PROGRESS_CHECK_MS
+                    + " ms, and other connections wait for the memory");
+        } else {
+            checkedBytes = arrivedBytes;
+            checkProgressLater();
+        }
     }
 
     private void completeWhenFull() {
         if (gathered.maxWritableBytes() == 0) {
-            var frame = new Frame(gathered, memory, takenBytes);
-            sentBytes = gathered.capacity();
+            var frame = new Frame(gathered, whole);
+            sentBytes = frameBytes;
+            frameBytes = 0;
             gathered = null;
-            takenBytes = 0;
+            whole = null;
             context.fireChannelRead(frame);
         }
     }
@@ -228,6 +309,7 @@ final class FrameDecoder extends ChannelDuplexHandler {
      */
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        disconnected = true;
         decode(() -> true);
         context.fireChannelInactive();
     }
@@ -240,8 +322,12 @@ final class FrameDecoder extends ChannelDuplexHandler {
             gathered.release();
             gathered = null;
         }
-        // Memory may have been reserved for a buffer whose allocation then failed.
-        memory.give(takenBytes);
-        takenBytes = 0;
+        beginning.release();
+        if (whole != null) {
+            whole.release();
+        }
+        if (progressCheck != null) {
+            progressCheck.cancel(false);
+        }
     }
 }

@@ -37,7 +37,13 @@ final class FrameReads implements RecvByteBufAllocator {
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
             var target = frames.target();
-            return target == null ? others.allocate(allocator) : target.retain();
+            if (target != null) {
+                return target.retain();
+            }
+            // A connection that must wait for memory keeps this buffer, and there may be thousands of them.
+            return frames.isShortOfMemory()
+                    ? allocator.ioBuffer(FrameDecoder.UNCOUNTED_BYTES)
+                    : others.allocate(allocator);
         }
 
         @Override

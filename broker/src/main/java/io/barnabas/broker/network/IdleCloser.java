@@ -21,6 +21,7 @@ final class IdleCloser extends ChannelInboundHandlerAdapter {
     private long lastReadNanos;
     private Future<?> check;
 
+    /** @param maxIdleMs negative for never, as in Kafka */
     IdleCloser(long maxIdleMs, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         maxIdleNanos = TimeUnit.MILLISECONDS.toNanos(maxIdleMs);
@@ -29,7 +30,9 @@ final class IdleCloser extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         lastReadNanos = nanoTime.getAsLong();
-        checkIn(context, maxIdleNanos);
+        if (maxIdleNanos >= 0) {
+            checkIn(context, maxIdleNanos);
+        }
         context.fireChannelActive();
     }
 

@@ -29,9 +29,12 @@ final class RequestDecoder extends ChannelInboundHandlerAdapter {
 
     private final HandlerRegistry registry;
     private final Connection connection;
+    private final Admission admission;
     private final ClosingLog closings;
+    private boolean admitted;
 
-    RequestDecoder(HandlerRegistry registry, Connection connection, ClosingLog closings) {
+    RequestDecoder(HandlerRegistry registry, Connection connection, Admission admission, ClosingLog closings) {
+        this.admission = admission;
         this.registry = registry;
         this.connection = connection;
         this.closings = closings;
@@ -51,8 +54,14 @@ final class RequestDecoder extends ChannelInboundHandlerAdapter {
                 frame.release();
             }
         }
-        if (request != null) {
+        if (request == null) {
+            return;
+        }
+        admitted = admitted || admission.admits(request.context().clientId());
+        if (admitted) {
             context.fireChannelRead(request);
+        } else {
+            frame.release();
         }
     }
 

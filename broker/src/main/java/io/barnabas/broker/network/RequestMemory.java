@@ -1,67 +1,57 @@
 package io.barnabas.broker.network;
 
-import java.util.concurrent.atomic.AtomicLong;
-
-import io.netty.util.internal.PlatformDependent;
+import java.util.List;
 
 /**
- * Limits the memory that all connections together use for requests that arrive in several parts. A part counts until
- * the request is parsed. If the request contains records, it counts until the response is sent. Requests of more than
- * 1 MiB get at most half of the memory, so that a few clients with huge requests leave room for all others. Any thread.
+ * The direct memory for frames that arrive in several parts. A frame counts until it is parsed. If it contains records,
+ * it counts until they are stored and answered. Any thread.
+ *
+ * <p>There is no deadlock, because a frame gets all its memory at once. While it waits for that, it holds at most a
+ * {@link #beginning}, and all beginnings together leave enough for any frame.
+ *
+ * @param ordinary only for frames of ordinary size, so that a few huge ones leave room for them
+ * @param large for all frames
  */
-final class RequestMemory {
-    private static final int LARGE_BYTES = 1 << 20;
+record RequestMemory(MemoryPool ordinary, MemoryPool large) {
+    /** Enough for a full request of a producer with Kafka's defaults. */
+    private static final int MAX_ORDINARY_BYTES = 2 << 20;
+    /** Up to this size, the allocator rounds a buffer up by at most a quarter. */
+    private static final int MAX_POOLED_BYTES = 4 << 20;
 
-    private final long mostBytes;
-    private final AtomicLong bytes = new AtomicLong();
-
-    RequestMemory(long mostBytes) {
-        this.mostBytes = mostBytes;
+    /** The size of the largest frame that ever gets memory. */
+    long maxFrameBytes() {
+        return large.capacityBytes();
     }
 
-    /** Half of the direct memory that the JVM allows, because a buffer that grows exists twice for a moment. */
-    static RequestMemory withinDirectMemory() {
-        return new RequestMemory(PlatformDependent.estimateMaxDirectMemory() / 2);
+    /** Whether any connection waits for this memory. */
+    boolean isScarce() {
+        return ordinary.isScarce() || large.isScarce();
     }
 
-    /**
-     * For responses from other nodes. Requests of clients must not take this memory: producers with acks=all wait for
-     * replication, so replication must not wait for them.
-     */
-    static RequestMemory forPeers() {
-        // Most of them are large, and get half of this.
-        return new RequestMemory(PlatformDependent.estimateMaxDirectMemory());
+    /** Uses up memory for good, as frames of this size would. Returns false if there is too little. */
+    boolean take(long bytes, long frameBytes) {
+        return frameBytes <= MAX_ORDINARY_BYTES && ordinary.tryTake(bytes, 0) || large.tryTake(bytes, 0);
     }
 
-    /**
-     * For the parsed messages of requests in progress. Clients choose how long some requests wait, and a message may take
-     * several times its size while it waits.
-     */
-    static RequestMemory withinHeap() {
-        return new RequestMemory(4 * RequestDecoder.MAX_HEAP_BYTES);
+    /** Reserves memory for the first bytes of a frame; null if there is none to spare. */
+    Reservation beginning(int bytes) {
+        return ordinary.tryTake(bytes, ordinary.capacityBytes() / 2) ? new Reservation(bytes, ordinary) : null;
     }
 
     /**
-     * Reserves memory for one more part of a request.
+     * Reserves memory for a whole frame of at most {@link #maxFrameBytes}.
      *
-     * @param requestBytes size of the whole request
-     * @return false if there is not enough; then nothing is reserved
+     * @param whenGranted runs on any thread if the reservation had to wait
      */
-    boolean take(long partBytes, long requestBytes) {
-        long limit = mostBytes(requestBytes);
-        if (bytes.addAndGet(partBytes) > limit) {
-            bytes.addAndGet(-partBytes);
-            return false;
+    Reservation whole(int frameBytes, Runnable whenGranted) {
+        long bytes = Math.min(maxFrameBytes(), frameBytes + (frameBytes > MAX_POOLED_BYTES ? 0L : frameBytes / 4));
+        boolean isOrdinary = bytes <= Math.min(MAX_ORDINARY_BYTES, ordinary.capacityBytes() / 2);
+        if (isOrdinary && ordinary.tryTake(bytes, 0)) {
+            return new Reservation(bytes, ordinary);
         }
-        return true;
-    }
-
-    void give(long partBytes) {
-        bytes.addAndGet(-partBytes);
-    }
-
-    /** The limit for all requests of this size together. */
-    long mostBytes(long requestBytes) {
-        return requestBytes > LARGE_BYTES ? mostBytes / 2 : mostBytes;
+        if (large.tryTake(bytes, 0)) {
+            return new Reservation(bytes, large);
+        }
+        return Reservation.await(bytes, isOrdinary ? List.of(ordinary, large) : List.of(large), whenGranted);
     }
 }

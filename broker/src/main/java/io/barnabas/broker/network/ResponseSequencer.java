@@ -14,6 +14,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.MessageTooLargeException;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import org.slf4j.Logger;
@@ -34,11 +35,11 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private final FailureLog failures;
     private final RequestCounts counts;
     private final Executor requestThreads;
-    private final RequestMemory messages;
     private final ClosingLog closings;
     private final LongSupplier nanoTime;
-    private final UnsentResponses.Account unsent;
     private final ArrayDeque<Exchange> unanswered = new ArrayDeque<>(4);
+    private MessageMemory messages;
+    private UnsentResponses.Account unsent;
     private FrameDecoder source;
     private ChannelHandlerContext context;
     private Exchange waiting;
@@ -50,12 +51,12 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             RequestCounts counts,
             Executor requestThreads,
             ConnectionLimits limits,
-            UnsentResponses.Account unsent) {
+            Channel channel) {
         this.failures = failures;
         this.counts = counts;
         this.requestThreads = requestThreads;
-        this.unsent = unsent;
-        this.messages = limits.messages();
+        this.unsent = limits.ofClients().unsent().of(channel);
+        this.messages = limits.ofClients().messages();
         this.closings = limits.closings();
         this.nanoTime = limits.nanoTime();
     }
@@ -63,6 +64,12 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     /** @param frames the decoder to notify when this handler accepts requests again */
     void source(FrameDecoder frames) {
         source = frames;
+    }
+
+    /** Counts requests and responses against other memory. Precondition: there was no request yet. */
+    void use(ConnectionMemory memory) {
+        messages = memory.messages();
+        unsent = memory.unsent().of(context.channel());
     }
 
     @Override

@@ -8,40 +8,40 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 import io.netty.channel.Channel;
-import io.netty.util.internal.PlatformDependent;
 
 /**
- * Limits the memory of responses that clients have not read, over all connections. Records that are sent directly from
+ * Limits the memory of responses that clients have not read, over all connections of a kind. Records that are sent directly from
  * files do not count. Above the limit, the connections that have not read for longest are closed. Any thread.
  */
 final class UnsentResponses {
-    private final long mostBytes;
+    private final LongSupplier mostBytes;
     private final ClosingLog closings;
     private final LongSupplier nanoTime;
     private final AtomicLong bytes = new AtomicLong();
     private final Set<Account> behind = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean shedding = new AtomicBoolean();
 
-    UnsentResponses(long mostBytes, ClosingLog closings, LongSupplier nanoTime) {
+    UnsentResponses(LongSupplier mostBytes, ClosingLog closings, LongSupplier nanoTime) {
         this.mostBytes = mostBytes;
         this.closings = closings;
         this.nanoTime = nanoTime;
     }
 
-    static UnsentResponses withinDirectMemory(ClosingLog closings, LongSupplier nanoTime) {
-        return new UnsentResponses(PlatformDependent.estimateMaxDirectMemory() / 4, closings, nanoTime);
+    long mostBytes() {
+        return mostBytes.getAsLong();
     }
 
     Account of(Channel channel) {
         return new Account(channel);
     }
 
-    private void shed() {
-        if (!shedding.compareAndSet(false, true)) {
+    /** Closes connections if their responses take more than the limit, which may have become smaller. */
+    void enforce() {
+        if (bytes.get() <= mostBytes() || !shedding.compareAndSet(false, true)) {
             return;
         }
         try {
-            long excess = bytes.get() - mostBytes * 3 / 4;
+            long excess = bytes.get() - mostBytes() * 3 / 4;
             var longestFirst = behind.stream()
                     .sorted(Comparator.comparingLong(account -> account.sinceNs))
                     .toList();
@@ -81,9 +81,7 @@ final class UnsentResponses {
                 queuedBytes = 0;
             }
             hold(Math.min(queuedBytes, pendingBytes));
-            if (bytes.get() > mostBytes) {
-                shed();
-            }
+            enforce();
         }
 
         void closed() {
@@ -115,14 +113,17 @@ final class UnsentResponses {
          * counted.
          */
         private void recountOrClose() {
+            if (channel.eventLoop().isShuttingDown()) {
+                return;
+            }
             channel.eventLoop().execute(() -> {
                 if (pendingBytes() == 0) {
                     flushed();
                 } else if (heldBytes > 0) {
                     closings.closing(
                             channel.remoteAddress(),
-                            "it does not read its responses, and those of all connections take more than " + mostBytes
-                                    + " bytes. Raise -XX:MaxDirectMemorySize if this happens often");
+                            "it does not read its responses, and unread responses have reached their limit of about "
+                                    + mostBytes() + " bytes. " + FrameDecoder.MORE_MEMORY + " if this happens often");
                     channel.close();
                     closed();
                 }

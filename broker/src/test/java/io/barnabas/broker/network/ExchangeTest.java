@@ -37,8 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ExchangeTest {
     private static final int BYTES = 100_000;
 
-    private final RequestMemory buffers = new RequestMemory(10 * BYTES);
-    private final RequestMemory heap = new RequestMemory(3 * BYTES / 2);
+    private final MessageMemory heap = new MessageMemory(3 * BYTES / 2);
     private ByteBuf buffer;
 
     /** A JoinGroup may wait for many minutes. */
@@ -78,7 +77,7 @@ class ExchangeTest {
         var late = exchange(ApiKey.JOIN_GROUP, 9, join());
         late.abandon();
         late.handle();
-        assertTrue(heap.take(3 * BYTES / 2, 1));
+        assertTrue(heap.take(3 * BYTES / 2));
     }
 
     private static JoinGroupRequest join() {
@@ -91,14 +90,13 @@ class ExchangeTest {
         message.write(writer, (short) version);
         var bytes = writer.toByteBuffer();
         buffer = Unpooled.wrappedBuffer(bytes);
-        buffers.take(buffer.readableBytes(), buffer.readableBytes());
         var connection = new Connection(1, "L", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
         var request = new Request(
                 new RequestContext(connection, api, (short) version, 1, "client"),
                 new Waiting(api),
                 new Declaration(Access.FOR_ALL, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME),
                 new WireReader(bytes),
-                new Frame(buffer, buffers, buffer.readableBytes()));
+                new Frame(buffer, Reservation.NONE));
         return new Exchange(request, heap, 0);
     }
 

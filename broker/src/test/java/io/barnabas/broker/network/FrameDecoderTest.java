@@ -1,10 +1,13 @@
 package io.barnabas.broker.network;
 
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.netty.buffer.AbstractByteBufAllocator;
@@ -25,7 +28,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class FrameDecoderTest {
     private static final int MAX_BYTES = 1 << 20;
-    private final RequestMemory memory = new RequestMemory(3 * MAX_BYTES / 2);
+    private final RequestMemory memory =
+            new RequestMemory(new MemoryPool(MAX_BYTES / 2), new MemoryPool(3 * MAX_BYTES / 2));
     private boolean open = true;
     private final EmbeddedChannel channel = new EmbeddedChannel(decoder());
 
@@ -48,35 +52,147 @@ class FrameDecoderTest {
         frame.release();
     }
 
-    @Test
-    void unfinishedRequestsShareTheirMemory() {
-        var part = Unpooled.buffer().writeInt(MAX_BYTES).writeZero(MAX_BYTES - 1);
-        var other = new EmbeddedChannel(decoder());
-        channel.writeInbound(part.retainedDuplicate());
-        other.writeInbound(part.retainedDuplicate());
-        assertTrue(channel.isOpen());
-        assertFalse(other.isOpen());
+    private void assertAllMemoryIsFree() {
+        assertEquals(memory.ordinary().capacityBytes(), memory.ordinary().freeBytes());
+        assertEquals(memory.large().capacityBytes(), memory.large().freeBytes());
+        assertFalse(memory.isScarce());
+    }
 
-        channel.writeInbound(Unpooled.buffer().writeZero(1));
-        Frame frame = channel.readInbound();
-        assertEquals(MAX_BYTES, frame.sizeBytes());
-        frame.release();
-        var third = new EmbeddedChannel(decoder());
-        third.writeInbound(part);
-        assertTrue(third.isOpen());
-        third.finishAndReleaseAll();
-        other.finishAndReleaseAll();
-        assertTrue(memory.take(MAX_BYTES, MAX_BYTES));
+    /** A connection that has sent all but the last byte of a frame. */
+    private EmbeddedChannel almost(int sizeBytes) {
+        var one = new EmbeddedChannel(decoder());
+        one.freezeTime();
+        one.writeInbound(Unpooled.buffer().writeInt(sizeBytes).writeZero(sizeBytes - 1));
+        return one;
+    }
+
+    private static Frame finish(EmbeddedChannel one) {
+        one.writeInbound(Unpooled.buffer().writeZero(1));
+        one.runPendingTasks();
+        return one.readInbound();
     }
 
     @Test
-    void memoryIsReleasedWithTheRequest() {
-        channel.writeInbound(Unpooled.buffer().writeInt(MAX_BYTES).writeZero(MAX_BYTES / 2));
-        channel.writeInbound(Unpooled.buffer().writeZero(MAX_BYTES / 2));
-        Frame frame = channel.readInbound();
-        assertFalse(memory.take(MAX_BYTES, MAX_BYTES));
+    void aConnectionPausesUntilThereIsMemory() {
+        var first = almost(MAX_BYTES);
+        var second = almost(MAX_BYTES);
+        assertNull(finish(second));
+        assertTrue(second.isOpen());
+        assertFalse(second.config().isAutoRead());
+        finish(almost(100_000)).release();
+
+        var frame = finish(first);
+        second.runPendingTasks();
+        assertNull(second.readInbound(), "a frame counts until it is released");
         frame.release();
-        assertTrue(memory.take(MAX_BYTES, MAX_BYTES));
+        second.runPendingTasks();
+        frame = second.readInbound();
+        assertEquals(MAX_BYTES, frame.sizeBytes());
+        assertTrue(second.config().isAutoRead());
+        frame.release();
+        assertAllMemoryIsFree();
+    }
+
+    @Test
+    void aConnectionThatClosesStopsWaiting() {
+        var first = almost(MAX_BYTES);
+        almost(MAX_BYTES).finishAndReleaseAll();
+        assertFalse(memory.isScarce());
+        first.finishAndReleaseAll();
+        assertAllMemoryIsFree();
+    }
+
+    /** A producer with acks=0 may disconnect as soon as it has sent its records. */
+    @Test
+    void aCompleteFrameThatWaitsForMemoryIsHandledAfterADisconnect() {
+        var first = almost(MAX_BYTES);
+        var second = almost(MAX_BYTES);
+        assertNull(finish(second));
+        second.pipeline().fireChannelInactive();
+        second.<Frame>readInbound().release();
+        first.finishAndReleaseAll();
+        assertAllMemoryIsFree();
+    }
+
+    @Test
+    void aStalledFrameIsClosedOnlyIfOthersWait() {
+        var stalled = almost(MAX_BYTES);
+        passChecks(stalled);
+        assertTrue(stalled.isOpen());
+
+        var other = almost(MAX_BYTES);
+        passChecks(other);
+        assertTrue(other.isOpen(), "waiting is not its fault");
+        passChecks(stalled);
+        assertFalse(stalled.isOpen());
+        finish(other).release();
+        assertAllMemoryIsFree();
+    }
+
+    private static void passChecks(EmbeddedChannel one) {
+        for (int check = 0; check < 3; check++) {
+            one.advanceTimeBy(FrameDecoder.PROGRESS_CHECK_MS, TimeUnit.MILLISECONDS);
+            one.runPendingTasks();
+        }
+    }
+
+    @Test
+    void aFrameThatCanNeverFitIsRefusedWithTheLimit() {
+        var reasons = new ArrayList<String>();
+        var one = new EmbeddedChannel(
+                new FrameDecoder(Integer.MAX_VALUE, memory, () -> true, new FrameDecoder.Closings() {
+                    @Override
+                    public void closing(SocketAddress from, String why) {
+                        reasons.add(why);
+                    }
+
+                    @Override
+                    public String explainSize(int sizeBytes, int maxBytes) {
+                        return "size";
+                    }
+                }));
+        one.writeInbound(Unpooled.buffer().writeInt(2 * MAX_BYTES));
+        assertFalse(one.isOpen());
+        assertTrue(reasons.get(0).matches(".*2097152 bytes.*at most 1572864.*KAFKA_HEAP_OPTS.*"), reasons.get(0));
+    }
+
+    /** Connections send frames of all sizes in pieces, and only while the broker reads from them. */
+    @Test
+    void manyConnectionsNeverDeadlock() {
+        for (int seed = 0; seed < 10; seed++) {
+            var random = new Random(seed);
+            var streams = new LinkedHashMap<EmbeddedChannel, ByteBuf>();
+            int missing = 0;
+            while (streams.size() < 12) {
+                var stream = Unpooled.buffer();
+                for (int i = 0; i < 3; i++, missing++) {
+                    int size = 1 + random.nextInt(MAX_BYTES >> random.nextInt(8));
+                    stream.writeInt(size).writeZero(size);
+                }
+                streams.put(new EmbeddedChannel(decoder()), stream);
+            }
+            var channels = List.copyOf(streams.keySet());
+            var held = new ArrayList<Frame>();
+            for (int step = 0; missing > 0; step++) {
+                assertTrue(step < 100_000, "seed " + seed);
+                var one = channels.get(random.nextInt(channels.size()));
+                var stream = streams.get(one);
+                one.runPendingTasks();
+                if (one.config().isAutoRead() && stream.isReadable()) {
+                    one.writeInbound(
+                            stream.readRetainedSlice(Math.min(1 + random.nextInt(65_536), stream.readableBytes())));
+                }
+                for (Frame frame = one.readInbound(); frame != null; frame = one.readInbound()) {
+                    held.add(frame);
+                }
+                if (!held.isEmpty() && random.nextInt(10) == 0) {
+                    held.remove(random.nextInt(held.size())).release();
+                    missing--;
+                }
+            }
+            assertAllMemoryIsFree();
+            channels.forEach(EmbeddedChannel::finishAndReleaseAll);
+        }
     }
 
     @Test
@@ -91,13 +207,13 @@ class FrameDecoderTest {
                 channel.writeInbound(target.retain());
                 reads++;
             }
-            assertEquals(round == 0 ? 4 : 1, reads, "64, 128, 256, then 300 thousand bytes; then all at once");
+            assertEquals(round == 0 ? 2 : 1, reads, "the beginning and the rest; then all at once");
             Frame frame = channel.readInbound();
             assertEquals(300_000, frame.sizeBytes());
             assertEquals(1, frame.bytes().refCnt());
             frame.release();
         }
-        assertTrue(memory.take(3 * MAX_BYTES / 2, MAX_BYTES));
+        assertAllMemoryIsFree();
     }
 
     @Test
@@ -207,6 +323,7 @@ class FrameDecoderTest {
         channel.writeInbound(Unpooled.buffer().writeInt(MAX_BYTES).writeByte(1));
         assertTrue(channel.isActive());
         assertNull(channel.readInbound());
+        assertEquals(memory.large().capacityBytes(), memory.large().freeBytes());
     }
 
     @Test
@@ -224,7 +341,7 @@ class FrameDecoderTest {
         channel.config().setAllocator(new NoMemory());
         assertThrows(InternalError.class, () -> channel.writeInbound(part));
         channel.close();
-        assertTrue(memory.take(3 * MAX_BYTES / 2, MAX_BYTES));
+        assertAllMemoryIsFree();
     }
 
     @Test

@@ -1,0 +1,134 @@
+package io.barnabas.broker.network;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+/**
+ * Decides whether a new connection may stay. One above {@code max.connections} or without a file descriptor is closed at
+ * once, unless other nodes use its listener. Then its first request decides: a node stays, so that clients never keep
+ * the cluster from electing and replicating. Must be the first handler. Used on the connection's thread.
+ */
+final class Admission extends ChannelInboundHandlerAdapter {
+    /** The client ids of {@link PeerSettings}. They tell nodes from careless clients, and are no proof. */
+    private static final Pattern NODE = Pattern.compile("(broker|controller|controller-client)-\\d+");
+
+    private static final long FIRST_REQUEST_MS = 5_000;
+
+    private final ConnectionCount count;
+    private final ListenerRole role;
+    private final ClosingLog closings;
+    private final Runnable whenNode;
+    private ChannelHandlerContext context;
+    private boolean counted;
+    /** Where this connection's descriptor comes from; null if it has none. */
+    private Slots descriptor;
+    /** Why a client may not stay; null if it may. */
+    private String excess;
+
+    private Future<?> deadline;
+
+    /** @param whenNode runs if the connection turns out to come from another node */
+    Admission(ConnectionCount count, ListenerRole role, ClosingLog closings, Runnable whenNode) {
+        this.count = count;
+        this.role = role;
+        this.closings = closings;
+        this.whenNode = whenNode;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        this.context = context;
+        counted = true;
+        int max = count.max();
+        if (count.opened() > max && role != ListenerRole.INTER_BROKER) {
+            excess = "max.connections=" + max + " is reached";
+        } else if (!take(count.descriptors())) {
+            excess = withoutDescriptor();
+        }
+        if (excess != null) {
+            if (role == ListenerRole.CLIENTS) {
+                refuse();
+                return;
+            }
+            awaitFirstRequest();
+        }
+        context.fireChannelActive();
+    }
+
+    private String withoutDescriptor() {
+        return count.descriptors().limit()
+                + " are open, and the remaining file descriptors are reserved for files and for other nodes. Raise the"
+                + " limit of open files: `ulimit -n`, or LimitNOFILE of a systemd unit";
+    }
+
+    private boolean take(Slots slots) {
+        descriptor = slots.tryTake() ? slots : null;
+        return descriptor != null;
+    }
+
+    private void awaitFirstRequest() {
+        deadline = context.executor().schedule(this::refuse, FIRST_REQUEST_MS, TimeUnit.MILLISECONDS);
+        var oldest = count.undecided(this);
+        if (oldest == null) {
+            return;
+        }
+        var thread = oldest.context.executor();
+        if (thread.inEventLoop()) {
+            oldest.refuse();
+            return;
+        }
+        try {
+            thread.execute(oldest::refuse);
+        } catch (RejectedExecutionException e) {
+            // The node is shutting down, and closes all connections.
+        }
+    }
+
+    /** Returns whether the connection may stay, given the client id of its first request. If not, closes it. */
+    boolean admits(String clientId) {
+        if (role != ListenerRole.CLIENTS && NODE.matcher(clientId).matches()) {
+            if (excess != null) {
+                endWait();
+                excess = take(count.descriptors()) || take(count.reserve()) ? null : withoutDescriptor();
+            }
+            whenNode.run();
+        }
+        refuse();
+        return excess == null;
+    }
+
+    private void refuse() {
+        if (excess != null && context.channel().isOpen()) {
+            closings.closing(context.channel().remoteAddress(), excess);
+            context.channel().close();
+        }
+    }
+
+    private void endWait() {
+        if (deadline != null) {
+            deadline.cancel(false);
+            deadline = null;
+            count.decided(this);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        // Requests that still wait are passed on first, and may take a descriptor.
+        context.fireChannelInactive();
+        endWait();
+        if (counted) {
+            counted = false;
+            count.closed();
+        }
+        if (descriptor != null) {
+            descriptor.give();
+            descriptor = null;
+        }
+    }
+}

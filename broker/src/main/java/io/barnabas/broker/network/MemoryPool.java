@@ -1,0 +1,100 @@
+package io.barnabas.broker.network;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A number of bytes that connections reserve. Those that must wait are served in order. Any thread. */
+final class MemoryPool {
+    private final long capacityBytes;
+    private final Set<Waiter> waiters = new LinkedHashSet<>();
+    private final List<Runnable> borrowers = new CopyOnWriteArrayList<>();
+    private volatile long usedBytes;
+    private volatile boolean scarce;
+
+    /** Waits for bytes, perhaps in several pools. */
+    interface Waiter {
+        long bytes();
+
+        /** Offers the bytes, under the pool's lock. Returns false if they are not needed any more. */
+        boolean accepts(MemoryPool pool);
+
+        /** Called without the lock, after {@link #accepts} has returned true. */
+        void wake();
+    }
+
+    MemoryPool(long capacityBytes) {
+        this.capacityBytes = capacityBytes;
+    }
+
+    long capacityBytes() {
+        return capacityBytes;
+    }
+
+    long freeBytes() {
+        return Math.max(0, capacityBytes - usedBytes);
+    }
+
+    /** Whether anybody waits. */
+    boolean isScarce() {
+        return scarce;
+    }
+
+    /** @param giveBack called when there are fewer free bytes, by the thread that reserved them */
+    void lendFreeBytes(Runnable giveBack) {
+        borrowers.add(giveBack);
+    }
+
+    /**
+     * Reserves bytes, unless somebody waits or too few are free.
+     *
+     * @param keepFreeBytes how many must remain free
+     */
+    boolean tryTake(long bytes, long keepFreeBytes) {
+        synchronized (this) {
+            if (scarce || usedBytes + bytes + keepFreeBytes > capacityBytes) {
+                return false;
+            }
+            usedBytes += bytes;
+        }
+        borrowers.forEach(Runnable::run);
+        return true;
+    }
+
+    void await(Waiter waiter) {
+        change(() -> waiters.add(waiter));
+    }
+
+    void forget(Waiter waiter) {
+        change(() -> waiters.remove(waiter));
+    }
+
+    void give(long bytes) {
+        change(() -> usedBytes -= bytes);
+    }
+
+    private void change(Runnable change) {
+        var served = new ArrayList<Waiter>(0);
+        synchronized (this) {
+            change.run();
+            if (!scarce && waiters.isEmpty()) {
+                return;
+            }
+            for (var line = waiters.iterator(); line.hasNext(); line.remove()) {
+                var next = line.next();
+                if (usedBytes + next.bytes() > capacityBytes) {
+                    break;
+                }
+                if (next.accepts(this)) {
+                    usedBytes += next.bytes();
+                    served.add(next);
+                }
+            }
+            scarce = !waiters.isEmpty();
+        }
+        borrowers.forEach(Runnable::run);
+        served.forEach(Waiter::wake);
+    }
+}
