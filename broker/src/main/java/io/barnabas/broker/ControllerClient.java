@@ -11,10 +11,12 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.ConnectedNodes;
 import io.barnabas.broker.controlplane.ControllerAddresses;
 import io.barnabas.broker.controlplane.ControllerChannel;
+import io.barnabas.broker.controlplane.ControllerWatch;
 import io.barnabas.broker.controlplane.MetadataFollower;
 import io.barnabas.broker.controlplane.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;
+import io.barnabas.broker.network.LifelineConnections;
 import io.barnabas.broker.network.PeerConnections;
 import io.barnabas.broker.network.PeerSettings;
 import io.barnabas.broker.time.WheelTimer;
@@ -88,8 +90,16 @@ final class ControllerClient implements ControlPlane {
                 connect(),
                 timer,
                 Clock.SYSTEM);
+        showSignsOfLife();
         follower.start();
         channel.awaitMetadata(cluster, controllers);
+    }
+
+    /** Keeps a connection to each controller, so that none of them takes this node for ended. */
+    private void showSignsOfLife() {
+        var lifelines = parts.add(new LifelineConnections(threads, peerSettings));
+        var watch = new ControllerWatch(config.nodeId(), lifelines, id -> true, timer, Clock.SYSTEM, ended -> {});
+        controllers.onLearned(parts.add(watch)::follow);
     }
 
     private PeerConnections connect() {

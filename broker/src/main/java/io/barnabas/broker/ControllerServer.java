@@ -14,18 +14,17 @@ import io.barnabas.broker.admin.ControllerMetrics;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.controlplane.ActiveControllerChannel;
-import io.barnabas.broker.controlplane.BrokerWatch;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.ConnectedNodes;
 import io.barnabas.broker.controlplane.ControllerAddresses;
 import io.barnabas.broker.controlplane.ControllerChannel;
 import io.barnabas.broker.controlplane.ControllerLifecycle;
-import io.barnabas.broker.controlplane.ControllerWatch;
 import io.barnabas.broker.controlplane.LocalControllerChannel;
 import io.barnabas.broker.controlplane.MetadataFeed;
 import io.barnabas.broker.controlplane.MetadataFollower;
 import io.barnabas.broker.controlplane.MetadataVoter;
 import io.barnabas.broker.controlplane.NodeIdentity;
+import io.barnabas.broker.controlplane.NodeWatches;
 import io.barnabas.broker.controlplane.PeerRaftTransport;
 import io.barnabas.broker.controlplane.QuorumMember;
 import io.barnabas.broker.controlplane.VoterChanges;
@@ -66,11 +65,9 @@ final class ControllerServer implements ControlPlane {
     private final Authorizer authorizer;
     private final StartedParts parts = new StartedParts();
     private final ConnectionLimits limits;
-    private final DaemonThreads resolvers;
     private final IoThreads threads;
     private final NetworkServer network;
     private final BoundListeners listeners;
-    private final ConnectedNodes connected = new ConnectedNodes();
     private PeerSettings peerSettings;
     private MetadataNode node;
     private MetadataFollower follower;
@@ -81,7 +78,6 @@ final class ControllerServer implements ControlPlane {
         this.telemetry = telemetry;
         this.authorizer = authorizer;
         this.limits = limits;
-        resolvers = parts.add(new DaemonThreads("controller-dns", 1));
         threads = parts.add(new IoThreads("controller-io", IO_THREADS));
         network = parts.add(new NetworkServer(threads, BoundListeners.settings(config), limits));
         listeners = new BoundListeners(config, config.controllerListeners(), network);
@@ -125,6 +121,8 @@ final class ControllerServer implements ControlPlane {
         var cluster = Cluster.withoutReplicas(config.nodeId(), identity.clusterId());
         node.metadata().listen(cluster::apply);
         var self = new QuorumMember(config.kraftVersion(), identity.metadataDirId(), listeners.ofControllers(voters));
+        var watches =
+                parts.add(new NodeWatches(config, node, self, new LifelineConnections(threads, peerSettings), timer));
         var handlers = ControllerHandlers.all(
                 config,
                 node.controller(),
@@ -133,7 +131,7 @@ final class ControllerServer implements ControlPlane {
                 self,
                 Clock.SYSTEM,
                 authorizer,
-                connected::add,
+                watches::connected,
                 ofQuorum(self, transport, identity.clusterId(), timer));
         var local = new LocalControllerChannel(
                 handlers, () -> node.metadata().image().index());
@@ -156,17 +154,12 @@ final class ControllerServer implements ControlPlane {
                 Clock.SYSTEM);
         channel = transport == null ? local : active;
         network.serve(handlers, new FailureLog(), telemetry);
-        var lifelines = parts.add(new LifelineConnections(threads, resolvers));
-        watchBrokers(lifelines, timer);
         node.start();
         if (!areFixed) {
             followWithoutVote();
         }
-        var others = parts.add(
-                new ControllerWatch(config.nodeId(), lifelines, timer, Clock.SYSTEM, node.quorum()::startElection));
-        others.follow(addresses(self));
-        node.onLead(() -> others.follow(addresses(self)));
-        active.giveUpWhen(others::isMajorityGone);
+        watches.follow(() -> addresses(self));
+        active.giveUpWhen(watches::isMajorityGone);
         if (node.leaderId() != config.nodeId()) {
             active.awaitMetadata(cluster, addresses);
         }
@@ -186,18 +179,6 @@ final class ControllerServer implements ControlPlane {
         if (!config.isBroker() && !config.adminListeners().isEmpty()) {
             openAdminEndpoints();
         }
-    }
-
-    private void watchBrokers(LifelineConnections lifelines, WheelTimer timer) {
-        var watch = parts.add(new BrokerWatch(
-                config.nodeId(),
-                config.interBrokerListenerName(),
-                lifelines,
-                timer,
-                Clock.SYSTEM,
-                node.controller()::processEnded));
-        node.metadata().listen(watch::apply);
-        node.controller().watch(watch);
     }
 
     private Handler<?>[] ofQuorum(QuorumMember self, PeerRaftTransport transport, String clusterId, WheelTimer timer) {

@@ -2,6 +2,7 @@ package io.barnabas.broker.controlplane;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 
 import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.peer.Lifelines;
@@ -20,6 +21,7 @@ public final class BrokerWatch implements BrokerProcesses, AutoCloseable {
     private final int nodeId;
     private final String listener;
     private final Lifelines lifelines;
+    private final IntPredicate mayBeAlive;
     private final Timer timer;
     private final Clock clock;
     private final Runnable onEnd;
@@ -31,12 +33,21 @@ public final class BrokerWatch implements BrokerProcesses, AutoCloseable {
     /**
      * @param nodeId this node, whose own broker needs no watch
      * @param listener the listener through which brokers reach each other
+     * @param mayBeAlive whether a node has a connection to this one, or could not open one now
      * @param onEnd called when a process has ended
      */
-    public BrokerWatch(int nodeId, String listener, Lifelines lifelines, Timer timer, Clock clock, Runnable onEnd) {
+    public BrokerWatch(
+            int nodeId,
+            String listener,
+            Lifelines lifelines,
+            IntPredicate mayBeAlive,
+            Timer timer,
+            Clock clock,
+            Runnable onEnd) {
         this.nodeId = nodeId;
         this.listener = listener;
         this.lifelines = lifelines;
+        this.mayBeAlive = mayBeAlive;
         this.timer = timer;
         this.clock = clock;
         this.onEnd = onEnd;
@@ -55,9 +66,18 @@ public final class BrokerWatch implements BrokerProcesses, AutoCloseable {
             }
             var address = isWanted ? addressOf(broker) : null;
             if (known == null && address != null) {
-                watched.put(id, new Watched(broker.epoch(), new ProcessWatch(address, lifelines, timer, clock, onEnd)));
+                var process = new ProcessWatch(
+                        id, address, lifelines, () -> mayBeAlive.test(id) || isCutOff(), timer, clock, onEnd);
+                watched.put(id, new Watched(broker.epoch(), process));
             }
         }
+    }
+
+    /** If several brokers are watched and all are gone, the fault is more likely on this side, such as in a firewall. */
+    private boolean isCutOff() {
+        return watched.size() > 1
+                && watched.entrySet().stream()
+                        .noneMatch(other -> other.getValue().process.isConnected() || mayBeAlive.test(other.getKey()));
     }
 
     private HostPort addressOf(BrokerImage broker) {

@@ -3,6 +3,7 @@ package io.barnabas.broker.controlplane;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -24,6 +25,7 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
     private final Supplier<MetadataImage> metadata;
     private final SortedMap<Integer, HostPort> configured;
     private volatile SortedMap<Integer, HostPort> learned = new TreeMap<>();
+    private volatile Consumer<SortedMap<Integer, HostPort>> onLearned = controllers -> {};
 
     /**
      * @param voters the addresses of the initial voters, as far as this node knows them
@@ -43,7 +45,15 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
 
     /** Stores the addresses that another controller sent. */
     void learn(SortedMap<Integer, HostPort> controllers) {
-        learned = controllers;
+        if (!controllers.equals(learned)) {
+            learned = controllers;
+            onLearned.accept(controllers);
+        }
+    }
+
+    /** Sets a listener that gets the addresses of the voters whenever another controller has sent new ones. */
+    public void onLearned(Consumer<SortedMap<Integer, HostPort>> listener) {
+        onLearned = listener;
     }
 
     /** The ids of the other controllers. */

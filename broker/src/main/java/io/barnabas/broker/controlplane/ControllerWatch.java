@@ -3,6 +3,7 @@ package io.barnabas.broker.controlplane;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 
 import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.peer.Lifelines;
@@ -12,13 +13,15 @@ import io.barnabas.storage.runtime.Clock;
 /**
  * Watches the processes of the other controllers. When the active controller has ended, the running node with the
  * lowest id starts an election at once. The others vote for it, and start an election of their own only after their
- * election timeout. Any thread.
+ * election timeout. The connections also show the controllers that this node is running, so a node that is only a broker
+ * has them too. Any thread.
  */
 public final class ControllerWatch implements AutoCloseable {
     private final int nodeId;
     private final Timer timer;
     private final IntConsumer successor;
     private final Lifelines lifelines;
+    private final IntPredicate mayBeAlive;
     private final Clock clock;
     private final Map<Integer, Other> others = new ConcurrentHashMap<>();
 
@@ -26,10 +29,15 @@ public final class ControllerWatch implements AutoCloseable {
 
     private record Other(HostPort address, ProcessWatch process) {}
 
-    /** @param successor called with the id of a controller that has ended, if this node should start an election */
-    public ControllerWatch(int nodeId, Lifelines lifelines, Timer timer, Clock clock, IntConsumer successor) {
+    /**
+     * @param mayBeAlive whether a node has a connection to this one, or could not open one now
+     * @param successor called with the id of a controller that has ended, if this node should start an election
+     */
+    public ControllerWatch(
+            int nodeId, Lifelines lifelines, IntPredicate mayBeAlive, Timer timer, Clock clock, IntConsumer successor) {
         this.nodeId = nodeId;
         this.lifelines = lifelines;
+        this.mayBeAlive = mayBeAlive;
         this.timer = timer;
         this.clock = clock;
         this.successor = successor;
@@ -51,7 +59,10 @@ public final class ControllerWatch implements AutoCloseable {
             if (id != nodeId && !isClosed) {
                 others.computeIfAbsent(
                         id,
-                        added -> new Other(address, new ProcessWatch(address, lifelines, timer, clock, this::ended)));
+                        added -> new Other(
+                                address,
+                                new ProcessWatch(
+                                        id, address, lifelines, () -> mayBeAlive.test(id), timer, clock, this::ended)));
             }
         });
     }
@@ -68,6 +79,12 @@ public final class ControllerWatch implements AutoCloseable {
                 }
             });
         }
+    }
+
+    /** Whether this node has no connection to or from another controller, although it could have one. */
+    public boolean isSilent(int id) {
+        var other = others.get(id);
+        return other != null && !other.process.isConnected() && !mayBeAlive.test(id);
     }
 
     /** Whether too many controllers have ended for another one to become active. */

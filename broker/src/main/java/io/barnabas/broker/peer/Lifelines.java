@@ -5,16 +5,16 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.config.HostPort;
 
 /**
- * Opens connections that carry no data. They only show whether the process at the other end is running. Any thread;
+ * Opens connections that carry no requests. They only show to both ends that the other process is running. Any thread;
  * never blocks.
  */
 public interface Lifelines extends AutoCloseable {
     /**
-     * Connects to an address. The stage completes on an I/O thread. It fails with a {@link java.net.ConnectException}
+     * Connects to a node. The stage completes on an I/O thread, when this node has answered. It fails with a {@link java.net.ConnectException}
      * if the connection is refused, because no process listens there. It fails with another exception if the cause is
      * unknown.
      */
-    CompletionStage<Lifeline> connect(HostPort address);
+    CompletionStage<Lifeline> connect(int nodeId, HostPort address);
 
     /** Closes all connections. */
     @Override

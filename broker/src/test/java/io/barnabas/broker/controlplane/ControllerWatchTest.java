@@ -18,18 +18,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * node id.
  */
 class ControllerWatchTest {
-    private static final long SOON_MS = 500;
+    private static final long SOON_MS = 1_000;
     private static final Map<Integer, HostPort> VOTERS =
             Map.of(1, new HostPort("h", 1), 2, new HostPort("h", 2), 3, new HostPort("h", 3));
 
     private final SimulatedProcesses world = new SimulatedProcesses();
+    private final List<Integer> connected = new ArrayList<>();
     private final List<String> successions = new ArrayList<>();
     private final Map<Integer, ControllerWatch> watches = new HashMap<>();
 
     ControllerWatchTest() {
         for (int id : VOTERS.keySet()) {
             var watch = new ControllerWatch(
-                    id, world, world, () -> world.nowMs, ended -> successions.add(id + " for " + ended));
+                    id,
+                    world,
+                    connected::contains,
+                    world,
+                    () -> world.nowMs,
+                    ended -> successions.add(id + " for " + ended));
             watch.follow(VOTERS);
             watches.put(id, watch);
         }
@@ -47,6 +53,19 @@ class ControllerWatchTest {
         kill(1);
         assertEquals(List.of("2 for 1"), successions);
         assertFalse(watches.get(2).isMajorityGone());
+    }
+
+    @Test
+    void aControllerThatIsStillConnectedIsNotReplaced() {
+        connected.add(1);
+        world.become(1, State.ENDED);
+        world.pass(60_000);
+        assertEquals(List.of(), successions);
+        assertFalse(watches.get(3).isSilent(1));
+
+        connected.clear();
+        assertTrue(watches.get(3).isSilent(1));
+        assertFalse(watches.get(3).isSilent(2));
     }
 
     @Test

@@ -19,23 +19,32 @@ class ProcessWatchTest {
     private final SimulatedProcesses world = new SimulatedProcesses();
     private final List<Long> ends = new ArrayList<>();
 
+    private boolean isConnectedToThisNode;
+
     private ProcessWatch watch() {
-        return new ProcessWatch(new HostPort("h", PORT), world, world, () -> world.nowMs, () -> ends.add(world.nowMs));
+        return new ProcessWatch(
+                1,
+                new HostPort("h", PORT),
+                world,
+                () -> isConnectedToThisNode,
+                world,
+                () -> world.nowMs,
+                () -> ends.add(world.nowMs));
     }
 
     @Test
-    void aKilledProcessHasEndedWhenItsPortRefusedThreeConnections() {
+    void aKilledProcessHasEndedWhenItsPortRefusedNineConnections() {
         var watch = watch();
         world.pass(5_000);
         world.become(PORT, State.ENDED);
-        world.pass(199);
+        world.pass(799);
         assertFalse(watch.hasEnded());
 
         world.pass(1);
 
-        assertEquals(new Observations(15_000, 15_200), watch.observations());
+        assertEquals(new Observations(15_000, 15_800), watch.observations());
         world.pass(10_000);
-        assertEquals(List.of(15_200L), ends);
+        assertEquals(List.of(15_800L), ends);
     }
 
     @Test
@@ -50,6 +59,65 @@ class ProcessWatchTest {
         world.pass(1_000);
 
         assertEquals(new Observations(15_000, Observations.NEVER), watch.observations());
+    }
+
+    @Test
+    void aProcessWithASignOfLifeHasNotEndedHoweverLongItsAddressRefuses() {
+        var watch = watch();
+        isConnectedToThisNode = true;
+        world.pass(5_000);
+        world.become(PORT, State.ENDED);
+        world.pass(60_000);
+        assertFalse(watch.hasEnded());
+        assertEquals(List.of(), ends);
+
+        isConnectedToThisNode = false;
+        world.pass(2_000);
+        assertEquals(1, ends.size());
+    }
+
+    @Test
+    void aShortSignOfLifeStartsTheCountAgain() {
+        watch();
+        world.pass(5_000);
+        world.become(PORT, State.ENDED);
+        world.pass(650);
+        isConnectedToThisNode = true;
+        world.pass(100);
+        isConnectedToThisNode = false;
+        world.pass(5_000);
+        assertEquals(List.of(16_600L), ends);
+    }
+
+    /** The next active controller must not act on what it saw earlier. */
+    @Test
+    void aSignOfLifeRevokesTheEndAtOnce() {
+        var watch = watch();
+        world.pass(5_000);
+        world.become(PORT, State.ENDED);
+        world.pass(5_000);
+        isConnectedToThisNode = true;
+        assertEquals(new Observations(15_000, Observations.NEVER), watch.observations());
+    }
+
+    /** A proxy in front of all listeners restarts, and the one for the other node returns last. */
+    @Test
+    void aControllerThatNobodyCanReachDrawsNoConclusions() {
+        int ownPort = 2;
+        var own = new OwnAddressWatch(2, new HostPort("h", ownPort), world, world, () -> world.nowMs);
+        own.start();
+        var watch = new ProcessWatch(
+                1, new HostPort("h", PORT), world, own::isInterrupted, world, () -> world.nowMs, () -> ends.add(0L));
+        world.pass(5_000);
+        world.become(PORT, State.ENDED);
+        world.become(ownPort, State.ENDED);
+        world.pass(6_000);
+        world.become(ownPort, State.LISTENING);
+        world.pass(2 * ProcessWatch.RETRY_MS);
+        assertEquals(List.of(), ends);
+
+        world.pass(5_000);
+        assertTrue(watch.hasEnded(), "the node had time to connect, and did not");
     }
 
     @Test

@@ -34,7 +34,7 @@ final class SimulatedProcesses implements Lifelines, Timer {
     int attempts;
 
     @Override
-    public CompletionStage<Lifeline> connect(HostPort address) {
+    public CompletionStage<Lifeline> connect(int nodeId, HostPort address) {
         attempts++;
         return switch (states.getOrDefault(address.port(), State.LISTENING)) {
             case LISTENING -> {

@@ -179,7 +179,9 @@ class PeerConnectionsIT {
     @Test
     void responsesArriveAlthoughClientsUseAllMemoryForRequests() throws Exception {
         try (var peer = fake()) {
-            while (limits.memory().take(1 << 20, 1 << 10)) {}
+            while (!limits.memory().isScarce()) {
+                limits.memory().whole(20_000, () -> {});
+            }
             var sent = this.<MetadataResponse>send(new MetadataRequest().topics(null), LONG_MS);
             var response = new MetadataResponse();
             for (int id = 0; id < 5_000; id++) {

@@ -23,7 +23,7 @@ final class SimulatedLifelines implements Lifelines {
     }
 
     @Override
-    public CompletionStage<Lifeline> connect(HostPort address) {
+    public CompletionStage<Lifeline> connect(int intendedId, HostPort address) {
         int nodeId = SimulatedProcess.nodeIdOf(address);
         var line = new CompletableFuture<Lifeline>();
         if (!network.isWhole(process.nodeId(), nodeId)) {

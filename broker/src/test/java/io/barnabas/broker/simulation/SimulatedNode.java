@@ -159,6 +159,8 @@ final class SimulatedNode {
                 config.nodeId(),
                 config.interBrokerListenerName(),
                 lifelines,
+                id -> process.network().isWhole(id, config.nodeId())
+                        && process.network().process(id).isAlive(),
                 process.timer(),
                 process.clock(),
                 controller::processEnded);

@@ -19,8 +19,7 @@ public interface BrokerProcesses {
      * Observations of one process.
      *
      * @param lostMs when its connection closed; {@link #NEVER} if it has not
-     * @param endedMs when its address began to refuse connections that it had accepted before; {@link #NEVER} if it has
-     *     not
+     * @param endedMs when the process was found to have ended; {@link #NEVER} if it may be running
      */
     record Observations(long lostMs, long endedMs) {
         public static final long NEVER = Long.MIN_VALUE;

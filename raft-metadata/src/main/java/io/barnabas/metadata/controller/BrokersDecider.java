@@ -232,7 +232,7 @@ final class BrokersDecider {
                 var records = new ArrayList<ApiMessage>();
                 fence(image, broker, records);
                 var reason = sessions.hasEnded(broker)
-                        ? " has ended: it closed its connection, and its port refuses new ones"
+                        ? " has ended: it closed all its connections, and its port refuses new ones"
                         : " sent no heartbeat for " + sessions.timeoutMs() + " ms (broker.session.timeout.ms)";
                 sessions.end(broker);
                 return Decision.divisible(records, null, "Broker " + broker.id() + reason + ". It is fenced");

@@ -19,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.Status;
@@ -27,7 +28,6 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
@@ -71,6 +71,7 @@ public final class JRaftQuorum implements Quorum {
     private final CommittedFile committed;
     private final NewVoter self;
     private final RaftMessageClient client;
+    private final EarlyElection early;
     private final Semaphore room = new Semaphore(MAX_IN_FLIGHT);
     private final Set<CompletableFuture<Long>> underWay = ConcurrentHashMap.newKeySet();
     /** start() sets the fields below; it is called before all other methods. */
@@ -95,6 +96,7 @@ public final class JRaftQuorum implements Quorum {
         this.committed = new CommittedFile(config.directory(), space);
         this.self = new NewVoter(config.directory(), storage.log());
         this.client = new RaftMessageClient(transport, self, this::notifyLateFollower);
+        this.early = new EarlyElection(config.nodeId(), group(), storage.log(), client, this::describe);
     }
 
     /**
@@ -163,7 +165,7 @@ public final class JRaftQuorum implements Quorum {
                 self.load(isNew);
                 fold.leadership().thenRun(self::caughtUp);
             }
-            server = new RaftMessageServer(self, storage.vote()::term);
+            server = new RaftMessageServer(self, early, storage.vote()::term);
             storage.vote().load();
             storage.log().open();
             requireCommittedEntries();
@@ -437,24 +439,16 @@ public final class JRaftQuorum implements Quorum {
                 leads ? client.followers() : Map.of());
     }
 
-    /**
-     * Starts an election at once. To do so, this node sends itself the request that a leader sends to its successor.
-     */
+    @Override
+    public void watch(IntPredicate isSilent) {
+        early.watch(isSilent);
+    }
+
     @Override
     public void startElection(int endedNodeId) {
-        var running = node;
-        int leader = running == null ? NodeNames.NOBODY : NodeNames.idOf(running.getLeaderId());
-        if (running == null || closed || leader != endedNodeId && leader != NodeNames.NOBODY) {
-            return;
+        if (node != null && !closed) {
+            early.start(endedNodeId, server);
         }
-        var self = NodeNames.of(config.nodeId()).toString();
-        var request = TimeoutNowRequest.newBuilder()
-                .setGroupId(group())
-                .setServerId(self)
-                .setPeerId(self)
-                .setTerm(storage.vote().term())
-                .build();
-        server.receive(config.nodeId(), RaftMessages.encode(request), answer -> {});
     }
 
     @Override

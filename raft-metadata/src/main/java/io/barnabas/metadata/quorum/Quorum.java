@@ -3,6 +3,7 @@ package io.barnabas.metadata.quorum;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 
 /** This node's member of the metadata quorum, the group of nodes that agree on the metadata log. Thread-safe. */
 public interface Quorum extends AutoCloseable {
@@ -28,9 +29,17 @@ public interface Quorum extends AutoCloseable {
 
     /**
      * Starts an election at once if the leader is a node whose process has ended, or if there is no leader. Otherwise
-     * this node would wait for the election timeout. Does nothing if there are no other voters.
+     * this node would wait for the election timeout. Does nothing unless a majority of the voters has lost the leader
+     * too, or if there are no other voters.
      */
     default void startElection(int endedNodeId) {}
+
+    /**
+     * Lets this node agree to the {@link #startElection} of another one.
+     *
+     * @param isSilent whether this node has no connection to or from a node; it must not block
+     */
+    default void watch(IntPredicate isSilent) {}
 
     /**
      * Gives a node a vote, if this node leads. The node must be running, and receives the log first. The stage

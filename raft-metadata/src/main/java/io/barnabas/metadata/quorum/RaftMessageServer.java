@@ -43,11 +43,13 @@ final class RaftMessageServer {
     private final Map<String, RpcProcessor<Message>> processors = new HashMap<>();
     private final Map<Integer, Link> links = new ConcurrentHashMap<>();
     private final NewVoter self;
+    private final EarlyElection early;
     private final LongSupplier term;
     private volatile boolean closed;
 
     /** @param term this node's current term */
-    RaftMessageServer(NewVoter self, LongSupplier term) {
+    RaftMessageServer(NewVoter self, EarlyElection early, LongSupplier term) {
+        this.early = early;
         this.self = self;
         this.term = term;
         register(new RequestVoteRequestProcessor(votes));
@@ -83,10 +85,7 @@ final class RaftMessageServer {
             throw new IllegalArgumentException(message.getClass().getSimpleName() + " is not a request between nodes");
         }
         if (message instanceof RequestVoteRequest vote && self.refuses(vote, RaftMessages.isOfNewVoter(request))) {
-            reply.accept(RaftMessages.encode(RequestVoteResponse.newBuilder()
-                    .setTerm(term.getAsLong())
-                    .setGranted(false)
-                    .build()));
+            reply.accept(RaftMessages.encode(vote(false)));
             return;
         }
         var link = links.computeIfAbsent(fromNodeId, Link::new);
@@ -100,6 +99,13 @@ final class RaftMessageServer {
         }
     }
 
+    private RequestVoteResponse vote(boolean isGranted) {
+        return RequestVoteResponse.newBuilder()
+                .setTerm(term.getAsLong())
+                .setGranted(isGranted)
+                .build();
+    }
+
     /**
      * Removes the state of a closed link once more after each request. If the link or the server is closed while a
      * request is being handled, that request may create the state again, together with a thread.
@@ -109,7 +115,11 @@ final class RaftMessageServer {
             if (message instanceof AppendEntriesRequest append) {
                 self.heard(append);
             }
-            processor.handleRequest(call, message);
+            if (message instanceof RequestVoteRequest request && early.grants(call.link().nodeId, request)) {
+                call.sendResponse(vote(true));
+            } else {
+                processor.handleRequest(call, message);
+            }
         } finally {
             if (closed || call.link().closed) {
                 call.link().forget();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,9 +168,43 @@ class QuorumFaultTest {
                     () -> proposed(cluster) && !isCatchingUp(2) && !isCatchingUp(3));
             assertEquals(1, cluster.leader(), "the ended node was not the leader");
             cluster.kill(1, false);
-            cluster.quorum(2).startElection(1);
-            assertEquals(2, cluster.awaitLeader());
+            cluster.quorum(3).watch(node -> node == 1);
+            Await.until("a node that has all entries leads", () -> {
+                cluster.quorum(2).watch(node -> node == 1);
+                int next = cluster.quorum(2).describe().lastIndex()
+                                >= cluster.quorum(3).describe().lastIndex()
+                        ? 2
+                        : 3;
+                cluster.quorum(next).startElection(1);
+                return cluster.leader() > 1;
+            });
             assertEquals(1, cluster.propose(1));
+        }
+    }
+
+    @Test
+    void oneMistakenNodeCannotDeposeTheLeader() throws Exception {
+        try (var cluster = new FaultyCluster(home, 6, 600_000)) {
+            Await.until("node 1 leads", () -> {
+                cluster.quorum(1).startElection(3);
+                return cluster.leader() == 1;
+            });
+            Await.until(
+                    "nodes 2 and 3 vote for each other",
+                    () -> proposed(cluster) && !isCatchingUp(2) && !isCatchingUp(3));
+            long term = cluster.quorum(1).describe().term();
+            var asked = new AtomicInteger();
+            cluster.quorum(2).watch(node -> node == 1);
+            cluster.quorum(3).watch(node -> asked.incrementAndGet() < 0);
+
+            Await.until("node 3 was asked several times", () -> {
+                cluster.quorum(2).startElection(1);
+                return asked.get() >= 5;
+            });
+
+            assertEquals(1, cluster.propose(1));
+            assertEquals(1, cluster.leader());
+            assertEquals(term, cluster.quorum(2).describe().term());
         }
     }
 
