@@ -59,6 +59,7 @@ public final class JRaftQuorum implements Quorum {
 
     static {
         JRaftOptions.limitSharedPools();
+        JRaftSignal.leaveToTheJvm();
     }
 
     private final QuorumConfig config;
