@@ -223,6 +223,26 @@ public final class EffectiveKeys {
         return idle;
     }
 
+    /** The stored configs of a topic that Kafka 4 does not know any more, in alphabetical order. */
+    public static List<String> removedFromTopics(Map<String, String> topicConfigs) {
+        return topicConfigs.keySet().stream()
+                .filter(name -> !ConfigTable.TOPIC.contains(name))
+                .sorted()
+                .toList();
+    }
+
+    /** The dynamic configs of a broker that Kafka 4 does not know, in alphabetical order. */
+    public static List<String> unknownToBrokers(Map<String, String> brokerConfigs) {
+        return brokerConfigs.keySet().stream()
+                .filter(name -> {
+                    var base = ConfigSynonyms.listenerBase(name);
+                    return !ConfigTable.BROKER.contains(base == null ? name : base)
+                            && !ConfigTable.BROKER_DYNAMIC_ONLY.contains(name);
+                })
+                .sorted()
+                .toList();
+    }
+
     /** Whether this broker reads a key only at start, although Kafka can change it at run time. */
     public static boolean needsRestart(String name) {
         return READ_AT_START.contains(name);

@@ -1,6 +1,7 @@
 package io.barnabas.broker.controlplane;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,14 @@ public final class TableConfigRules implements ConfigRules {
 
     @Override
     public Optional<Refusal> refusal(
-            ResourceType type, String name, Map<String, String> existing, Map<String, String> proposed) {
+            ResourceType type, String name, Map<String, String> existing, Map<String, String> next) {
+        // Like Kafka, ignores stored keys that an older version knew. They must not block changes of other keys.
+        var proposed = new HashMap<>(next);
+        existing.forEach((key, value) -> {
+            if (definition(type, key).isEmpty()) {
+                proposed.remove(key, value);
+            }
+        });
         return switch (type) {
             case TOPIC -> TopicConfigs.refusal(config, existing, proposed).map(TableConfigRules::invalidConfig);
             case GROUP -> GroupConfigs.refusal(config, proposed).map(TableConfigRules::invalidConfig);
