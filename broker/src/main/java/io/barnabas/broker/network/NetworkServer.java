@@ -107,6 +107,7 @@ public final class NetworkServer implements AutoCloseable {
                 channel.remoteAddress().getAddress(),
                 channel.eventLoop(),
                 pipeline.registry().authorizer());
+        connection.whenOfNode(() -> PeerSockets.detectSilence(channel));
         open.add(channel);
         pipeline.addTo(channel, connection);
     }
