@@ -31,9 +31,12 @@ import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.DaemonThreads;
 import io.barnabas.storage.runtime.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The threads, sockets and disks of this machine. */
 final class RealEnvironment implements BrokerEnvironment {
+    private static final Logger LOG = LoggerFactory.getLogger(RealEnvironment.class);
     private static final int READ_THREADS = 2;
 
     private final int cores = Math.max(1, Runtime.getRuntime().availableProcessors());
@@ -57,6 +60,14 @@ final class RealEnvironment implements BrokerEnvironment {
                 config.interBrokerListenerName(), config.brokerListeners().size() == 1);
         network = new NetworkServer(ioThreads, BoundListeners.settings(config), limits);
         listeners = new BoundListeners(config, config.brokerListeners(), network);
+        if (config.messageMaxBytes() > limits.maxRequestBytes()
+                && config.socketRequestMaxBytes() > limits.maxRequestBytes()) {
+            LOG.warn(
+                    "message.max.bytes and socket.request.max.bytes allow records of {} bytes, but this broker has memory"
+                            + " for requests of at most {}. Set -Xmx in KAFKA_HEAP_OPTS to three times the size of the largest record.",
+                    Math.min(config.messageMaxBytes(), config.socketRequestMaxBytes()),
+                    limits.maxRequestBytes());
+        }
         peerSettings = PeerSettings.of("broker-" + config.nodeId(), Build.read().version());
     }
 

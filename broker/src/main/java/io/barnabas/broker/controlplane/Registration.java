@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.metadata.controller.PartitionHeap;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 
@@ -36,6 +37,7 @@ public final class Registration {
                         .name(range.name())
                         .minSupportedVersion(range.lowest())
                         .maxSupportedVersion(range.highest())));
+        request.features().add(PartitionHeap.ofThisProcess().asFeature());
         return request;
     }
 }

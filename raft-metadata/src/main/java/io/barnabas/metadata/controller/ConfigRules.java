@@ -37,6 +37,11 @@ public interface ConfigRules {
     /** The value of a topic key for a topic that does not set it, if no broker config is changed at run time. */
     String topicDefault(String key);
 
+    /** The heap of this node, which must have room for the metadata of all partitions. */
+    default PartitionHeap heap() {
+        return PartitionHeap.ofThisProcess();
+    }
+
     /**
      * All configs of a topic, sorted by name.
      *

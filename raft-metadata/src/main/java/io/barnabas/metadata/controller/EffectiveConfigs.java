@@ -36,6 +36,11 @@ final class EffectiveConfigs {
                 partition.replicas().size());
     }
 
+    /** Starts to count what a request adds to the heaps of the nodes. */
+    HeapRoom heapRoom(MetadataImage image) {
+        return new HeapRoom(image, rules.heap());
+    }
+
     boolean allowsUncleanElection(MetadataImage image, TopicImage topic) {
         return value(image, topic, UNCLEAN_ELECTION, EffectiveConfigs::bool);
     }

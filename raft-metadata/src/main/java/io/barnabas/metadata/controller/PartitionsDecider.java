@@ -48,9 +48,13 @@ final class PartitionsDecider {
             }
         }
         topics.keySet().removeAll(twice);
-        if (additional(image, topics.values()) > MAX_PARTITIONS_PER_REQUEST) {
+        long additional = additional(image, topics.values());
+        if (additional > MAX_PARTITIONS_PER_REQUEST) {
             var refusal = new Refusal(
-                    ErrorCode.POLICY_VIOLATION, "Excessively large number of additional partitions per request.");
+                    ErrorCode.POLICY_VIOLATION,
+                    "Excessively large number of additional partitions per request. It asks for " + additional
+                            + ", and one request may add at most " + MAX_PARTITIONS_PER_REQUEST
+                            + ". Use several requests.");
             request.topics().forEach(topic -> response.results().add(result(topic.name(), refusal)));
             return Decision.refused(response, "CreatePartitions was refused: " + refusal.message());
         }
@@ -58,9 +62,13 @@ final class PartitionsDecider {
             response.results().add(result(name, Refusal.invalidRequest("Duplicate topic name.")));
         }
         var records = new ArrayList<ApiMessage>();
+        var room = configs.heapRoom(image);
         for (var topic : topics.values()) {
             var added = new ArrayList<PartitionRecord>();
             var refusal = add(image, topic, added);
+            if (refusal == null) {
+                refusal = room.addPartitions(topic.name(), added);
+            }
             if (refusal == null) {
                 records.addAll(added);
             }

@@ -33,11 +33,13 @@ final class ReassignmentsDecider {
                 .errorMessage(null)
                 .allowReplicationFactorChange(request.allowReplicationFactorChange());
         var records = new ArrayList<ApiMessage>();
+        var room = configs.heapRoom(image);
         for (var asked : request.topics()) {
             var answered = new ReassignableTopicResponse().name(asked.name());
             response.responses().add(answered);
             for (var partition : asked.partitions()) {
-                var outcome = alter(image, asked.name(), partition, request.allowReplicationFactorChange(), records);
+                var outcome =
+                        alter(image, asked.name(), partition, request.allowReplicationFactorChange(), room, records);
                 answered.partitions()
                         .add(new ReassignablePartitionResponse()
                                 .partitionIndex(partition.partitionIndex())
@@ -53,6 +55,7 @@ final class ReassignmentsDecider {
             String name,
             ReassignablePartition asked,
             boolean otherFactor,
+            HeapRoom room,
             List<ApiMessage> records) {
         var topic = image.topics().byName(name);
         if (topic == null) {
@@ -76,9 +79,12 @@ final class ReassignmentsDecider {
                     "The replication factor is changed from " + replicationFactor + " to "
                             + asked.replicas().size());
         }
-        return asked.replicas().equals(partition.replicas()) && !partition.isReassigning()
-                ? DONE
-                : reassign(image, topic, partition, Reassignment.to(partition, asked.replicas()), records);
+        if (asked.replicas().equals(partition.replicas()) && !partition.isReassigning()) {
+            return DONE;
+        }
+        var next = Reassignment.to(partition, asked.replicas());
+        var tooMany = room.addReplicas(next.adding());
+        return tooMany != null ? tooMany : reassign(image, topic, partition, next, records);
     }
 
     private static Refusal unknown(String message) {

@@ -27,6 +27,10 @@ public record Refusal(ErrorCode error, String message) {
 
     /** Refuses a request that would cause more records than one batch may hold. */
     static Refusal tooLarge() {
-        return new Refusal(ErrorCode.POLICY_VIOLATION, "Unable to perform excessively large batch operation.");
+        return new Refusal(
+                ErrorCode.POLICY_VIOLATION,
+                "Unable to perform excessively large batch operation. One request may make at most "
+                        + Decision.MAX_RECORDS
+                        + " changes. A new topic counts once, and once more for each of its partitions and configs.");
     }
 }

@@ -53,7 +53,7 @@ final class TopicsDecider {
         this.ids = ids;
     }
 
-    /** Creates topics. All topics of a request are checked against the same image, so they do not affect each other. */
+    /** Creates topics. All topics of a request are checked against the same image; only the room in the heaps is shared. */
     Decision<CreateTopicsResponse> create(MetadataImage image, CreateTopicsRequest request) {
         var response = new CreateTopicsResponse();
         var topics = new LinkedHashMap<String, CreatableTopic>();
@@ -72,12 +72,17 @@ final class TopicsDecider {
         if (partitions > MAX_PARTITIONS_PER_REQUEST) {
             return refuseAll(
                     request,
-                    new Refusal(ErrorCode.POLICY_VIOLATION, "Excessively large number of partitions per request."));
+                    new Refusal(
+                            ErrorCode.POLICY_VIOLATION,
+                            "Excessively large number of partitions per request. It asks for " + partitions
+                                    + ", and one request may create at most " + MAX_PARTITIONS_PER_REQUEST
+                                    + " topics, partitions and configs together. Use several requests, and add further partitions to the topic afterwards."));
         }
         var records = new ArrayList<ApiMessage>();
         var note = new StringBuilder();
+        var room = configs.heapRoom(image);
         for (var topic : topics.values()) {
-            var creation = create(image, topic);
+            var creation = create(image, topic, room);
             response.topics().add(creation.result);
             records.addAll(creation.records);
             note.append(note.isEmpty() ? "" : ", ").append(topic.name());
@@ -124,7 +129,7 @@ final class TopicsDecider {
 
     private record Creation(List<? extends ApiMessage> records, CreatableTopicResult result) {}
 
-    private Creation create(MetadataImage image, CreatableTopic topic) {
+    private Creation create(MetadataImage image, CreatableTopic topic, HeapRoom room) {
         var refusal = nameRefusal(image, topic.name());
         if (refusal != null) {
             return refused(topic, refusal);
@@ -153,6 +158,9 @@ final class TopicsDecider {
         refusal = topic.assignments().isEmpty()
                 ? place(image, topic, id, partitions)
                 : assign(image, topic, id, partitions);
+        if (refusal == null) {
+            refusal = room.addPartitions(topic.name(), partitions);
+        }
         if (refusal != null) {
             return refused(topic, refusal);
         }

@@ -66,7 +66,7 @@ class PartitionsDeciderTest {
                 Arguments.of(
                         grow("t", Integer.MAX_VALUE, ANYWHERE),
                         ErrorCode.POLICY_VIOLATION,
-                        "Excessively large number of additional partitions per request."));
+                        "Excessively large number of additional partitions per request. It asks for 2147483645, and one request may add at most 10000. Use several requests."));
     }
 
     @ParameterizedTest

@@ -271,7 +271,8 @@ class TopicsDeciderTest {
         assertTrue(decision.records().isEmpty());
         for (var result : decision.response().topics()) {
             assertEquals(ErrorCode.POLICY_VIOLATION.code(), result.errorCode());
-            assertEquals("Excessively large number of partitions per request.", result.errorMessage());
+            assertTrue(result.errorMessage()
+                    .matches("Excessively large number of partitions per request.*at most 10000 .*"));
         }
         var manyTopics = new CreateTopicsRequest();
         for (int i = 0; i < 6_000; i++) {
@@ -280,7 +281,7 @@ class TopicsDeciderTest {
         var tooMany = deciders.topics.create(image, manyTopics);
         assertTrue(tooMany.records().isEmpty());
         assertEquals(
-                "Unable to perform excessively large batch operation.",
+                "Unable to perform excessively large batch operation. One request may make at most 10000 changes. A new topic counts once, and once more for each of its partitions and configs.",
                 tooMany.response().topics().get(0).errorMessage());
         var overflow = deciders.topics.create(
                 image, request(topic("a", Integer.MAX_VALUE, 1), topic("b", Integer.MAX_VALUE, 1)));

@@ -1,0 +1,68 @@
+package io.barnabas.metadata.controller;
+
+import io.barnabas.metadata.image.BrokerImage;
+import io.barnabas.protocol.message.BrokerRegistrationRequest;
+
+/**
+ * Estimates how many partitions fit into the heap of a node. Every node has the metadata of all partitions, and a broker
+ * also has the logs of its replicas.
+ *
+ * @param heapBytes the maximum heap of the node
+ */
+public record PartitionHeap(long heapBytes) {
+    /**
+     * A broker registers its heap in MiB as the highest level of this feature, which is never enabled. Older controllers
+     * and Apache Kafka store such a registration like any other, whereas a new kind of record would stop them.
+     */
+    private static final String FEATURE = "barnabas.heap.mib";
+
+    private static final long REPLICA_BYTES = 6_656;
+    private static final long PARTITION_BYTES = 512;
+    private static final long TOPIC_BYTES = 1_024;
+    /** What a node needs without any partition. */
+    private static final long BASE_BYTES = 16 << 20;
+
+    public static PartitionHeap ofThisProcess() {
+        return new PartitionHeap(Runtime.getRuntime().maxMemory());
+    }
+
+    /** Null if the broker has not reported its heap. */
+    static PartitionHeap of(BrokerImage broker) {
+        var range = broker.features().get(FEATURE);
+        return range == null ? null : new PartitionHeap((long) range.highest() << 20);
+    }
+
+    /** The entry for a broker's registration. */
+    public BrokerRegistrationRequest.Feature asFeature() {
+        return new BrokerRegistrationRequest.Feature()
+                .name(FEATURE)
+                .minSupportedVersion((short) 0)
+                .maxSupportedVersion((short) Math.min(Short.MAX_VALUE, mib()));
+    }
+
+    public long mib() {
+        return heapBytes >> 20;
+    }
+
+    /** How many replicas fit beside the metadata of the cluster; negative if even that does not fit. */
+    public long maxReplicas(long topics, long partitions) {
+        // Requests, groups and the garbage collector need the last third.
+        return replicasWithin((heapBytes - BASE_BYTES) / 3 * 2, topics, partitions);
+    }
+
+    /** Like {@link #maxReplicas}, but leaves less for everything else. */
+    long maxReplicasIfNecessary(long topics, long partitions) {
+        return replicasWithin((heapBytes - BASE_BYTES) / 6 * 5, topics, partitions);
+    }
+
+    private static long replicasWithin(long bytes, long topics, long partitions) {
+        return Math.floorDiv(bytes - topics * TOPIC_BYTES - partitions * PARTITION_BYTES, REPLICA_BYTES);
+    }
+
+    /** The option for a heap in which all this fits. It allows for the part that the JVM does not report. */
+    public static String optionFor(long replicas, long topics, long partitions) {
+        long bytes = (replicas * REPLICA_BYTES + topics * TOPIC_BYTES + partitions * PARTITION_BYTES) / 2 * 3;
+        long mib = (bytes + BASE_BYTES) / 8 * 9 >> 20;
+        return "-Xmx" + (mib / 64 + 1) * 64 + "m";
+    }
+}
