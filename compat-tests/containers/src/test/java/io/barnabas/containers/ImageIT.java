@@ -1,22 +1,30 @@
 package io.barnabas.containers;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Volume;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Container;
 import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.Transferable;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -159,6 +167,80 @@ class ImageIT {
             }
         } finally {
             docker.removeVolumeCmd(volume).exec();
+        }
+    }
+
+    @Test
+    void aControllerAndABrokerAgreeOnApacheKafkasDefaultClusterId() throws Exception {
+        var shared = Map.of(
+                "KAFKA_CONTROLLER_LISTENER_NAMES", "CONTROLLER", "KAFKA_CONTROLLER_QUORUM_VOTERS", "1@controller:9093");
+        try (var network = Network.newNetwork();
+                var controller = new GenericContainer<>(Images.barnabas())
+                        .withNetwork(network)
+                        .withNetworkAliases("controller")
+                        .withEnv(shared)
+                        .withEnv("KAFKA_NODE_ID", "1")
+                        .withEnv("KAFKA_PROCESS_ROLES", "controller")
+                        .withEnv("KAFKA_LISTENERS", "CONTROLLER://:9093");
+                var broker = container()
+                        .withNetwork(network)
+                        .withEnv(shared)
+                        .withEnv("KAFKA_NODE_ID", "2")
+                        .withEnv("KAFKA_PROCESS_ROLES", "broker")
+                        .withEnv("KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://localhost:9092")) {
+            controller.start();
+            broker.start();
+            try (var admin = Admin.create(CLIENT)) {
+                assertEquals(
+                        "5L6g3nShT-eMCtK--X86sw",
+                        admin.describeCluster().clusterId().get());
+            }
+        }
+    }
+
+    /** Far more bytes than the container has memory, in large requests that the broker must decompress. */
+    @Test
+    void allCodecsWorkWithLittleMemoryAndANoexecTemporaryDirectory() throws Exception {
+        try (var container = container().withCreateContainerCmdModifier(command -> command.getHostConfig()
+                .withMemory(256L << 20)
+                .withMemorySwap(256L << 20)
+                .withTmpFs(Map.of("/tmp", "noexec")))) {
+            container.start();
+            var value = new byte[900_000];
+            new Random(1).nextBytes(value);
+            for (var codec : List.of("none", "snappy", "lz4", "zstd")) {
+                var settings = new HashMap<>(CLIENT);
+                settings.put("compression.type", codec);
+                try (var producer =
+                        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+                    var sent = Stream.generate(() -> producer.send(new ProducerRecord<>(codec, value)))
+                            .limit(100)
+                            .toList();
+                    for (var record : sent) {
+                        record.get();
+                    }
+                }
+            }
+            var log = container.getLogs();
+            assertTrue(log.contains("Native libraries are unpacked into /home/appuser"), log);
+            assertFalse(log.contains("The native library"), log);
+            var metrics = "exec 3<>/dev/tcp/127.0.0.1/9644; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3;"
+                    + " awk '/^jvm_memory_max_bytes.*\"heap\"/ { print $2 }' <&3";
+            var heap = container.execInContainer("bash", "-c", metrics).getStdout();
+            assertTrue(Double.parseDouble(heap) <= 64 << 20, heap);
+        }
+    }
+
+    @Test
+    void theJvmHasFlightRecorderAndJmx() throws Exception {
+        try (var container = container()
+                .withEnv("JMX_PORT", "9999")
+                .withEnv("KAFKA_OPTS", "-XX:+UseG1GC -XX:StartFlightRecording")) {
+            container.start();
+            assertEquals(
+                    0,
+                    container.execInContainer("nc", "-z", "localhost", "9999").getExitCode());
+            assertTrue(container.getLogs().contains("Started recording"), container::getLogs);
         }
     }
 
