@@ -65,8 +65,16 @@ public final class AutoTopics {
             case OFFSETS_TOPIC -> createOffsetsTopic();
             case TRANSACTIONS_TOPIC -> createTransactionsTopic();
             default ->
-                create(new CreatableTopic().name(topic).numPartitions(UNSET).replicationFactor((short) UNSET));
+                create(new CreatableTopic()
+                        .name(topic)
+                        .numPartitions(ifSet("num.partitions"))
+                        .replicationFactor((short) ifSet("default.replication.factor")));
         };
+    }
+
+    /** As in Kafka, a key in this broker's configuration overrides the controller's, but only for automatic creation. */
+    private int ifSet(String key) {
+        return config.isSet(key) ? config.intValue(key) : UNSET;
     }
 
     /** Like {@link #create} for {@code __consumer_offsets}, whether or not clients may create topics. */

@@ -28,7 +28,7 @@ public final class InitialFeatures {
     }
 
     /** The levels by feature name. */
-    static Map<String, Short> read(BrokerConfig config) throws IOException {
+    public static Map<String, Short> read(BrokerConfig config) throws IOException {
         var lines = folders(config).read(FILE);
         if (lines.isEmpty()) {
             return Release.latest().levels();

@@ -16,6 +16,7 @@ import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.InitialFeatures;
 import io.barnabas.broker.controlplane.InitialVoters;
+import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.protocol.Uuid;
@@ -194,23 +195,30 @@ public final class StorageTool {
         if (empty.isEmpty()) {
             out.println("All of the log directories are already formatted.");
         }
-        if (empty.contains(config.metadataLogDir())) {
-            writeVoters(arguments, config, initial.orElse(Map.of()));
-            writeFeatures(config, features);
-        }
-        for (var dir : empty) {
-            var ofMetadata = dir.equals(config.metadataLogDir());
-            out.println("Formatting " + (ofMetadata ? "metadata" : "data") + " directory " + dir
-                    + " with metadata.version "
-                    + Release.ofLevel(features.get("metadata.version"))
-                            .orElseThrow()
-                            .name() + ".");
-            var id = ofMetadata && directoryIdOfMetadata != null ? directoryIdOfMetadata : Uuid.random();
-            try {
-                DirectoryIdentity.format(dir, clusterId, config.nodeId(), id);
-            } catch (IOException e) {
-                throw new Refusal(DirectoryIdentity.unusable(dir, "written", e));
+        var owner = DataOwner.of(config);
+        try {
+            if (empty.contains(config.metadataLogDir())) {
+                writeVoters(arguments, config, initial.orElse(Map.of()));
+                writeFeatures(config, features);
             }
+            for (var dir : empty) {
+                var ofMetadata = dir.equals(config.metadataLogDir());
+                out.println("Formatting " + (ofMetadata ? "metadata" : "data") + " directory " + dir
+                        + " with metadata.version "
+                        + releaseOf(features.get("metadata.version")).name() + ".");
+                var id = ofMetadata && directoryIdOfMetadata != null ? directoryIdOfMetadata : Uuid.random();
+                writeIdentity(dir, clusterId, config.nodeId(), id);
+            }
+        } finally {
+            owner.receiveNewFiles().forEach(out::println);
+        }
+    }
+
+    private static void writeIdentity(Path dir, String clusterId, int nodeId, Uuid directoryId) {
+        try {
+            DirectoryIdentity.format(dir, clusterId, nodeId, directoryId);
+        } catch (IOException e) {
+            throw new Refusal(DirectoryIdentity.unusable(dir, "written", e));
         }
     }
 
@@ -307,16 +315,12 @@ public final class StorageTool {
 
     /** The levels with which a new cluster begins, by feature name. */
     private static Map<String, Short> features(Arguments arguments) {
-        var levels = arguments
-                .last("--release-version")
-                .map(text -> Release.named(text).orElseThrow(() -> new Refusal(Release.unknown(text))))
-                .orElse(Release.latest())
-                .levels();
+        var levels = release(arguments).levels();
         for (var text : arguments.all("--feature")) {
-            var name = text.split("=", 2)[0].trim();
+            var name = name(text);
             int level = level(text);
             if (name.equals("metadata.version")) {
-                Release.ofLevel(level).orElseThrow(() -> new Refusal("Unknown metadata.version " + level));
+                releaseOf(level);
             } else {
                 int highest = Release.highestLevel(name)
                         .orElseThrow(() -> new Refusal("Unsupported feature: " + name + ". Supported features are: "
@@ -335,6 +339,29 @@ public final class StorageTool {
         levels.remove("kraft.version");
         levels.values().removeIf(level -> level == 0);
         return levels;
+    }
+
+    /** The release that decides the levels of the features that no option names. */
+    private static Release release(Arguments arguments) {
+        var named = arguments.last("--release-version");
+        if (named.isPresent()) {
+            return Release.named(named.get()).orElseThrow(() -> new Refusal(Release.unknown(named.get())));
+        }
+        var release = Release.latest();
+        for (var text : arguments.all("--feature")) {
+            if (name(text).equals("metadata.version")) {
+                release = releaseOf(level(text));
+            }
+        }
+        return release;
+    }
+
+    private static Release releaseOf(int level) {
+        return Release.ofLevel(level).orElseThrow(() -> new Refusal("Unknown metadata.version " + level));
+    }
+
+    private static String name(String text) {
+        return text.split("=", 2)[0].trim();
     }
 
     private static int level(String text) {
@@ -366,11 +393,9 @@ public final class StorageTool {
         arguments.required(FEATURE);
         for (var text : arguments.all("--feature")) {
             var level = level(text);
-            var name = text.split("=", 2)[0].trim();
+            var name = name(text);
             if (name.equals("metadata.version")) {
-                var release =
-                        Release.ofLevel(level).orElseThrow(() -> new Refusal("Unknown metadata.version " + level));
-                out.println(name + "=" + level + " (" + release.name() + ") has no dependencies.");
+                out.println(name + "=" + level + " (" + releaseOf(level).name() + ") has no dependencies.");
                 continue;
             }
             int highest = Release.highestLevel(name).orElseThrow(() -> new Refusal("Unknown feature: " + name));

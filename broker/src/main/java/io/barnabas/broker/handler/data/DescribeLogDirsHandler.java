@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
+import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.Access;
 import io.barnabas.broker.handler.Cost;
 import io.barnabas.broker.handler.Declaration;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * API 35 · DescribeLogDirs · v1–5. Lists the replicas in each log directory, and the size of its file system (v4,
  * KIP-827). A log directory that has failed is listed with KAFKA_STORAGE_ERROR and without replicas. If a replica is
  * moving between log directories, the copy is listed as a future replica, and its lag says how far it is behind. A
- * directory that takes no new replicas is cordoned (v5, KIP-1066).
+ * directory that takes no new replicas is cordoned (v5, KIP-1066), if the metadata.version has cordons.
  */
 public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
@@ -44,11 +45,17 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
     private static final long UNKNOWN_LAG = -1;
 
     private final LogStore logs;
+    private final Cluster cluster;
     private final Executor readers;
 
-    /** @param readers runs the queries of the file systems, because they may take long */
     public DescribeLogDirsHandler(LogStore logs, Executor readers) {
+        this(logs, null, readers);
+    }
+
+    /** @param readers runs the queries of the file systems, because they may take long */
+    public DescribeLogDirsHandler(LogStore logs, Cluster cluster, Executor readers) {
         this.logs = logs;
+        this.cluster = cluster;
         this.readers = readers;
     }
 
@@ -101,7 +108,9 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
             LOG.warn("The size of the file system of {} cannot be read: {}", directory.path(), e.toString());
             return result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
         }
-        return result.topics(topics(directory, asked)).isCordoned(directory.isCordoned());
+        return result.topics(topics(directory, asked))
+                .isCordoned(directory.isCordoned()
+                        && (cluster == null || cluster.image().features().tracksCordonedDirectories()));
     }
 
     /** Java reports the size of a file system of more than 8 EiB as a negative number. */
