@@ -32,12 +32,7 @@ final class ProcessFamilies extends Collector {
         system(families);
         disk(families);
         memory(families);
-        var collections = new SummaryMetricFamily(
-                "jvm_gc_collection_seconds", "Number and duration of garbage collections", List.of("gc"));
-        for (var gc : ManagementFactory.getGarbageCollectorMXBeans()) {
-            collections.addMetric(List.of(gc.getName()), gc.getCollectionCount(), gc.getCollectionTime() / 1e3);
-        }
-        families.add(collections);
+        garbageCollections(families);
         var threads = ManagementFactory.getThreadMXBean();
         gauge(families, "jvm_threads_current", "Live threads", threads.getThreadCount());
         gauge(families, "jvm_threads_daemon", "Live daemon threads", threads.getDaemonThreadCount());
@@ -49,6 +44,25 @@ final class ProcessFamilies extends Collector {
         int classes = ManagementFactory.getClassLoadingMXBean().getLoadedClassCount();
         gauge(families, "jvm_classes_loaded", "Loaded classes", classes);
         return families;
+    }
+
+    /** The two counters repeat the summary under the names of the first release, which dashboards may query. */
+    private static void garbageCollections(List<MetricFamilySamples> families) {
+        var byCollector = List.of("gc");
+        var summary = new SummaryMetricFamily(
+                "jvm_gc_collection_seconds", "Number and duration of garbage collections", byCollector);
+        var number = new CounterMetricFamily("jvm_gc_collections", "Garbage collections", byCollector);
+        var duration =
+                new CounterMetricFamily("jvm_gc_collection_seconds", "Duration of garbage collections", byCollector);
+        for (var gc : ManagementFactory.getGarbageCollectorMXBeans()) {
+            var label = List.of(gc.getName());
+            long count = gc.getCollectionCount();
+            double seconds = gc.getCollectionTime() / 1e3;
+            summary.addMetric(label, count, seconds);
+            number.addMetric(label, count);
+            duration.addMetric(label, seconds);
+        }
+        families.addAll(List.of(summary, number, duration));
     }
 
     private static void system(List<MetricFamilySamples> families) {

@@ -1,5 +1,7 @@
 package io.barnabas.compat.releases;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +60,9 @@ class ReleasedDataIT {
             "transaction.state.log.num.partitions", "2",
             "group.initial.rebalance.delay.ms", "0",
             "log.cleaner.backoff.ms", "100",
+            "log.flush.start.offset.checkpoint.interval.ms", "100",
+            // A producer that asks for a deleted topic would create it again.
+            "auto.create.topics.enable", "false",
             // A part of the metadata is in a snapshot, and the rest in the log.
             "metadata.log.max.record.bytes.between.snapshots", "1024");
 
@@ -210,6 +215,8 @@ class ReleasedDataIT {
         admin.deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(50)))
                 .all()
                 .get();
+        // Like Kafka, the first release stores this with its next checkpoint, and a kill before it undoes the deletion.
+        Waiting.until("the release has stored the deletion of records", PATIENCE, () -> isCheckpointed("trimmed 0 50"));
         admin.createPartitions(Map.of("trimmed", NewPartitions.increaseTo(3)))
                 .all()
                 .get();
@@ -220,6 +227,16 @@ class ReleasedDataIT {
         set(ConfigResource.Type.BROKER, "", "message.max.bytes", "2000000");
         set(ConfigResource.Type.BROKER, "1", "message.max.bytes", "3000000");
         set(ConfigResource.Type.GROUP, "consumer", "consumer.session.timeout.ms", "50000");
+    }
+
+    private boolean isCheckpointed(String line) throws IOException {
+        for (var dir : node.dataDirs()) {
+            var file = dir.resolve("log-start-offset-checkpoint");
+            if (Files.exists(file) && Files.readAllLines(file).contains(line)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Each group is named like its protocol. */

@@ -1,0 +1,98 @@
+package io.barnabas.compat.releases;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+import io.barnabas.compat.programs.InThisJvm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+/**
+ * Today's build has every command, flag, environment variable, config key, route, JSON field, metric and public Java
+ * member that a release had. The list of a release has the names that it added. It is taken from the running release,
+ * with {@code -Dreleases.write=true}.
+ */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "Some released metrics exist only on Linux")
+@Timeout(value = 1_800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReleasedNamesIT {
+    private static final Path LISTS = Path.of("src/test/resources/releases");
+    /** Some metrics appear only a moment after the start. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final String NEVER_RELEASED = "command barnabas no-such-command";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    @Tag("slow")
+    void noReleasedNameIsGone() throws Exception {
+        var released = listed(List.of(Released.values()));
+        var tried = new TreeSet<>(released);
+        tried.add(NEVER_RELEASED);
+        var found = names(Build.in(Build.SOURCES), true, tried, released);
+        assertFalse(found.contains(NEVER_RELEASED), "the search would not notice that a command is gone");
+        assertEquals("", String.join("\n", without(released, found)), "Released names are gone. Keep them working");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void listsAreThoseOfTheReleases(Released release) throws Exception {
+        var earlier = listed(List.of(Released.values()).subList(0, release.ordinal()));
+        var added = without(names(release.build(), release.hasTransactions(), Set.of(), Set.of()), earlier);
+        if (Boolean.getBoolean("releases.write")) {
+            Files.write(list(release), added);
+        }
+        var listed = listed(List.of(release));
+        assertEquals(Set.of(), without(added, listed), "names of " + release + " that its list lacks");
+        assertEquals(Set.of(), without(listed, added), "listed names that " + release + " does not have");
+    }
+
+    private Set<String> names(Build build, boolean withTransactions, Set<String> tried, Set<String> awaited)
+            throws Exception {
+        InThisJvm.quiet();
+        var names = new TreeSet<>(JavaNames.of(build));
+        names.addAll(CommandNames.of(build, folder, tried));
+        try (var broker = new BrokerNames(build, folder)) {
+            broker.start(withTransactions);
+            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            do {
+                names.addAll(broker.find());
+            } while (!names.containsAll(awaited) && System.nanoTime() < deadline);
+        }
+        return names;
+    }
+
+    private static Set<String> listed(List<Released> releases) throws IOException {
+        var names = new TreeSet<String>();
+        for (var release : releases) {
+            names.addAll(Files.readAllLines(list(release)));
+        }
+        return names;
+    }
+
+    private static Path list(Released release) {
+        return LISTS.resolve(release + ".txt");
+    }
+
+    private static Set<String> without(Set<String> names, Set<String> others) {
+        var rest = new TreeSet<>(names);
+        rest.removeAll(others);
+        return rest;
+    }
+}
