@@ -18,19 +18,23 @@ import java.util.stream.Stream;
 public final class BrokerPair implements AutoCloseable {
     private static final Executor THREADS = task -> new Thread(task, "broker-pair").start();
 
-    private final ChildBroker kafka;
-    private final ChildBroker peer;
+    private final ChildCluster kafka;
+    private final ChildCluster peer;
 
-    private BrokerPair(ChildBroker kafka, ChildBroker peer) {
+    private BrokerPair(ChildCluster kafka, ChildCluster peer) {
         this.kafka = kafka;
         this.peer = peer;
     }
 
     public static BrokerPair started(Path home, Map<String, String> settings) {
+        return started(home, SetUp.ONE_NODE, settings);
+    }
+
+    public static BrokerPair started(Path home, SetUp setUp, Map<String, String> settings) {
         var product = Product.valueOf(System.getProperty("peer", "BARNABAS"));
         var theirs = CompletableFuture.supplyAsync(
-                () -> started(Product.APACHE_KAFKA, home.resolve("kafka"), settings), THREADS);
-        var ours = started(product, home.resolve("peer"), settings);
+                () -> started(Product.APACHE_KAFKA, home.resolve("kafka"), setUp, settings), THREADS);
+        var ours = started(product, home.resolve("peer"), setUp, settings);
         try {
             return new BrokerPair(theirs.join(), ours);
         } catch (CompletionException e) {
@@ -39,9 +43,9 @@ public final class BrokerPair implements AutoCloseable {
         }
     }
 
-    private static ChildBroker started(Product product, Path home, Map<String, String> settings) {
+    private static ChildCluster started(Product product, Path home, SetUp setUp, Map<String, String> settings) {
         try {
-            return ChildBroker.startedForLittleWork(product, home, settings);
+            return ChildCluster.started(setUp.prepare(product, home, settings));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -49,21 +53,21 @@ public final class BrokerPair implements AutoCloseable {
 
     /** Returns the results of Kafka and of the other product, in this order. */
     public <T> List<T> both(Function<ChildBroker, T> question) {
-        var theirs = CompletableFuture.supplyAsync(() -> question.apply(kafka), THREADS);
-        T ours = question.apply(peer);
+        var theirs = CompletableFuture.supplyAsync(() -> question.apply(kafka()), THREADS);
+        T ours = question.apply(peer());
         return List.of(theirs.join(), ours);
     }
 
     public ChildBroker kafka() {
-        return kafka;
+        return kafka.node(1);
     }
 
     public ChildBroker peer() {
-        return peer;
+        return peer.node(1);
     }
 
     @Override
     public void close() {
-        Stream.of(kafka, peer).forEach(ChildBroker::close);
+        Stream.of(kafka, peer).forEach(ChildCluster::close);
     }
 }

@@ -24,7 +24,14 @@ import io.barnabas.storage.testing.FreePorts;
  * {@link Product} has the differences.
  */
 public final class ChildBroker implements AutoCloseable {
-    private static final List<String> FOR_LITTLE_WORK = List.of("-XX:TieredStopAtLevel=1");
+    static final List<String> FOR_LITTLE_WORK = List.of("-XX:TieredStopAtLevel=1");
+    static final Map<String, String> FOR_ONE_BROKER = Map.of(
+            "offsets.topic.replication.factor", "1",
+            "transaction.state.log.replication.factor", "1",
+            "transaction.state.log.min.isr", "1",
+            "share.coordinator.state.topic.replication.factor", "1",
+            "share.coordinator.state.topic.min.isr", "1",
+            "group.initial.rebalance.delay.ms", "0");
 
     private static final Duration START_DEADLINE = Duration.ofSeconds(180);
     private static final Duration STOP_DEADLINE = Duration.ofSeconds(60);
@@ -38,6 +45,9 @@ public final class ChildBroker implements AutoCloseable {
     private final List<String> launcher = new ArrayList<>();
     private boolean keepsLog;
     private Path distribution;
+    /** The node whose controller listener the tests use. */
+    private ChildBroker controller = this;
+
     private Process process;
 
     /**
@@ -58,12 +68,7 @@ public final class ChildBroker implements AutoCloseable {
         properties.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
         properties.put("inter.broker.listener.name", "PLAINTEXT");
         properties.put("log.dirs", home.resolve("data").toString());
-        properties.put("offsets.topic.replication.factor", "1");
-        properties.put("transaction.state.log.replication.factor", "1");
-        properties.put("transaction.state.log.min.isr", "1");
-        properties.put("share.coordinator.state.topic.replication.factor", "1");
-        properties.put("share.coordinator.state.topic.min.isr", "1");
-        properties.put("group.initial.rebalance.delay.ms", "0");
+        properties.putAll(FOR_ONE_BROKER);
         properties.putAll(product.properties());
         properties.putAll(overrides);
         writeConfigFile();
@@ -165,6 +170,9 @@ public final class ChildBroker implements AutoCloseable {
             node.properties.put("log.dirs", node.home.resolve("data").toString());
             node.properties.putAll(product.properties());
             node.configure(overrides);
+            if (role == Role.BROKER && roles.contains(Role.CONTROLLER)) {
+                node.controller = cluster.get(roles.indexOf(Role.CONTROLLER));
+            }
         }
         return cluster;
     }
@@ -214,9 +222,9 @@ public final class ChildBroker implements AutoCloseable {
         return port;
     }
 
-    /** The port of the controller listener. */
+    /** The port of the controller listener; that of the first separate controller if this node is only a broker. */
     public int controllerPort() {
-        return controllerPort;
+        return controller.controllerPort;
     }
 
     public String bootstrapServers() {

@@ -11,10 +11,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Three nodes of one product, each in a JVM of its own. Each is a broker and controller; the ids are 1 to 3. */
+/**
+ * Nodes of one product, each in a JVM of its own. Unless the caller prepares others, they are three, each is a broker and
+ * controller, and the ids are 1 to 3.
+ */
 public final class ChildCluster implements AutoCloseable {
     private static final int NODES = 3;
-    private static final List<String> FOR_LITTLE_WORK = List.of("-XX:TieredStopAtLevel=1");
 
     private final List<ChildBroker> nodes;
 
@@ -29,7 +31,12 @@ public final class ChildCluster implements AutoCloseable {
     /** @param release whose feature levels the cluster begins with, such as 4.3; null for the latest */
     public static ChildCluster started(Product product, Path home, String release, Map<String, String> overrides)
             throws IOException {
-        var cluster = new ChildCluster(ChildBroker.cluster(product, home, NODES, release, overrides, FOR_LITTLE_WORK));
+        return started(ChildBroker.cluster(product, home, NODES, release, overrides, ChildBroker.FOR_LITTLE_WORK));
+    }
+
+    /** Starts nodes that are formatted. */
+    public static ChildCluster started(List<ChildBroker> nodes) throws IOException {
+        var cluster = new ChildCluster(nodes);
         try {
             for (var node : cluster.nodes) {
                 node.launch();

@@ -192,20 +192,23 @@ public enum Product {
 
     /**
      * Formats new log directories of a configuration, as {@code kafka-storage.sh} does. Barnabas needs this only if
-     * several nodes must agree on their cluster id.
+     * several nodes must agree on their cluster id, or for older feature levels.
      *
      * @param release the release whose feature levels a new cluster starts with; null for the latest
      */
     public void format(Path configFile, String release) throws IOException {
         var config = BrokerConfig.load(configFile, Map.of());
-        if (config.quorumVoters().size() > 1) {
+        boolean isAlone = config.isBroker()
+                && config.isController()
+                && config.quorumVoters().size() <= 1;
+        if (!isAlone || release != null) {
             for (var dir : config.logDirs()) {
                 if (!Files.exists(dir.resolve("meta.properties"))) {
                     DirectoryIdentity.format(dir, CLUSTER_ID, config.nodeId(), Uuid.random());
                 }
             }
         }
-        if (release != null) {
+        if (release != null && config.isController()) {
             InitialFeatures.write(config, Release.named(release).orElseThrow().levels());
         }
     }

@@ -2,21 +2,14 @@ package io.barnabas.compat.differential;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.barnabas.compat.cluster.BrokerPair;
+import io.barnabas.compat.cluster.SetUp;
 import org.apache.kafka.common.message.ApiMessageType;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -28,22 +21,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Runs every scenario on Apache Kafka and on Barnabas. The responses must be equal in Kafka's JSON form. {@code
  * -Dscenario=REGEX} runs scenarios whose names contain a match. {@code -Dpeer=APACHE_KAFKA} compares Kafka with itself,
- * which shows whether a scenario depends on chance.
+ * which shows whether a scenario depends on chance. {@link SetUpsIT} runs them in other set-ups.
  */
 class DifferentialIT {
-    /**
-     * Low limits, so that scenarios need neither long waits nor many members. The brokers never check the retention,
-     * because some scenarios write records that are older than it allows.
-     */
-    private static final Map<String, String> SETTINGS = Map.of(
-            "group.max.size", "4",
-            "group.consumer.max.size", "3",
-            "group.min.session.timeout.ms", "300",
-            "group.consumer.min.session.timeout.ms", "500",
-            "group.consumer.min.heartbeat.interval.ms", "100",
-            "transaction.abort.timed.out.transaction.cleanup.interval.ms", "20",
-            "log.retention.check.interval.ms", Integer.toString(Integer.MAX_VALUE));
-
     /** The APIs of transactions, and those that treat transactional records in a way of their own. */
     private static final List<ApiMessageType> TRANSACTIONAL = List.of(
             ApiMessageType.INIT_PRODUCER_ID,
@@ -62,34 +42,17 @@ class DifferentialIT {
     /** What scenarios about transactions have compared, such as "EndTxn v5". */
     private static final Set<String> COMPARED = ConcurrentHashMap.newKeySet();
 
-    private static final Map<Map<String, String>, CompletableFuture<BrokerPair>> PAIRS = new HashMap<>();
-
-    private static final AtomicInteger PAIRS_STARTED = new AtomicInteger();
-
     @TempDir
     private static Path home;
 
-    @AfterAll
-    static void stop() {
-        PAIRS.values().forEach(DifferentialIT::close);
-    }
-
     @TestFactory
     Stream<DynamicTest> sameAnswers() {
-        var pattern = Pattern.compile(System.getProperty("scenario", ""));
-        var wanted = scenarios().stream()
-                .filter(scenario -> pattern.matcher(scenario.name()).find())
-                .toList();
-        var comparisons = IntStream.range(0, wanted.size())
-                .mapToObj(i -> DynamicTest.dynamicTest(wanted.get(i).name(), () -> {
-                    var lines = pair(wanted.subList(i, wanted.size()))
-                            .both(broker -> wanted.get(i).transcriptOn(broker).lines());
-                    assertEquals("", Transcript.difference(lines.get(0), lines.get(1)));
-                    if (wanted.get(i).name().startsWith("txn-")) {
-                        lines.get(0).forEach(line -> COMPARED.add(line.split(":", 2)[0]));
-                    }
-                }));
-        return pattern.pattern().isEmpty()
+        var comparisons = new Comparisons(home, SetUp.ONE_NODE).of(scenarios(), (scenario, lines) -> {
+            if (scenario.name().startsWith("txn-")) {
+                lines.forEach(line -> COMPARED.add(line.split(":", 2)[0]));
+            }
+        });
+        return Comparisons.WANTED.pattern().isEmpty()
                 ? Stream.concat(
                         comparisons,
                         Stream.of(DynamicTest.dynamicTest(
@@ -107,30 +70,6 @@ class DifferentialIT {
         }
         missing.removeAll(COMPARED);
         assertEquals(List.of(), missing);
-    }
-
-    /** Returns the brokers for the next scenario, and starts those for the following one. */
-    private static BrokerPair pair(List<Scenario> left) {
-        var needed = left.stream().map(Scenario::settings).distinct().toList();
-        for (var over : Set.copyOf(PAIRS.keySet())) {
-            if (!needed.contains(over)) {
-                close(PAIRS.remove(over));
-            }
-        }
-        needed.stream().limit(2).forEach(settings -> PAIRS.computeIfAbsent(settings, DifferentialIT::start));
-        return PAIRS.get(needed.get(0)).join();
-    }
-
-    private static CompletableFuture<BrokerPair> start(Map<String, String> settings) {
-        var all = new HashMap<>(SETTINGS);
-        all.putAll(settings);
-        var folder = home.resolve("pair-" + PAIRS_STARTED.incrementAndGet());
-        return CompletableFuture.supplyAsync(
-                () -> BrokerPair.started(folder, all), task -> new Thread(task, "next-brokers").start());
-    }
-
-    private static void close(CompletableFuture<BrokerPair> pair) {
-        pair.thenAccept(BrokerPair::close).join();
     }
 
     @Test

@@ -1,0 +1,91 @@
+package io.barnabas.compat.differential;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.barnabas.compat.cluster.BrokerPair;
+import io.barnabas.compat.cluster.SetUp;
+import org.junit.jupiter.api.DynamicTest;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** Turns scenarios into tests, and runs the brokers that they need. */
+final class Comparisons {
+    /** Only scenarios whose names contain a match are run. */
+    static final Pattern WANTED = Pattern.compile(System.getProperty("scenario", ""));
+
+    /**
+     * Low limits, so that scenarios need neither long waits nor many members. The brokers never check the retention,
+     * because some scenarios write records that are older than it allows.
+     */
+    private static final Map<String, String> SETTINGS = Map.of(
+            "group.max.size", "4",
+            "group.consumer.max.size", "3",
+            "group.min.session.timeout.ms", "300",
+            "group.consumer.min.session.timeout.ms", "500",
+            "group.consumer.min.heartbeat.interval.ms", "100",
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms", "20",
+            "log.retention.check.interval.ms", Integer.toString(Integer.MAX_VALUE));
+
+    private final Path home;
+    private final SetUp setUp;
+    private final Map<Map<String, String>, CompletableFuture<BrokerPair>> pairs = new HashMap<>();
+    private int pairsStarted;
+
+    Comparisons(Path home, SetUp setUp) {
+        this.home = home;
+        this.setUp = setUp;
+    }
+
+    /**
+     * Returns a test for each scenario. The brokers end when the stream is closed.
+     *
+     * @param whenEqual gets the transcript of each scenario that has passed
+     */
+    Stream<DynamicTest> of(List<Scenario> scenarios, BiConsumer<Scenario, List<String>> whenEqual) {
+        var wanted = scenarios.stream()
+                .filter(scenario -> WANTED.matcher(scenario.name()).find())
+                .toList();
+        return IntStream.range(0, wanted.size())
+                .mapToObj(i -> DynamicTest.dynamicTest(wanted.get(i).name(), () -> {
+                    var lines = pair(wanted.subList(i, wanted.size()))
+                            .both(broker -> wanted.get(i).transcriptOn(broker).lines());
+                    assertEquals("", Transcript.difference(lines.get(0), lines.get(1)));
+                    whenEqual.accept(wanted.get(i), lines.get(0));
+                }))
+                .onClose(() -> pairs.values().forEach(Comparisons::close));
+    }
+
+    /** Returns the brokers for the next scenario, and starts those for the following one. */
+    private BrokerPair pair(List<Scenario> left) {
+        var needed = left.stream().map(Scenario::settings).distinct().toList();
+        for (var over : Set.copyOf(pairs.keySet())) {
+            if (!needed.contains(over)) {
+                close(pairs.remove(over));
+            }
+        }
+        needed.stream().limit(2).forEach(settings -> pairs.computeIfAbsent(settings, this::start));
+        return pairs.get(needed.get(0)).join();
+    }
+
+    private CompletableFuture<BrokerPair> start(Map<String, String> settings) {
+        var all = new HashMap<>(SETTINGS);
+        all.putAll(settings);
+        var folder = home.resolve("pair-" + ++pairsStarted);
+        return CompletableFuture.supplyAsync(
+                () -> BrokerPair.started(folder, setUp, all), task -> new Thread(task, "next-brokers").start());
+    }
+
+    /** If the brokers did not start, the tests that needed them have failed already. */
+    private static void close(CompletableFuture<BrokerPair> pair) {
+        pair.thenAccept(BrokerPair::close).exceptionally(failure -> null).join();
+    }
+}
