@@ -66,7 +66,8 @@ final class Connection implements AutoCloseable {
         this.clientId = clientId;
         this.responseMs = responseMs;
         this.notices = notices;
-        socket = connect(address, Math.min(CONNECT_TIMEOUT_MS, responseMs));
+        socket = connect(
+                InetAddress.getAllByName(address.host()), address.port(), Math.min(CONNECT_TIMEOUT_MS, responseMs));
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(responseMs);
@@ -90,12 +91,12 @@ final class Connection implements AutoCloseable {
      *
      * @throws IOException the failure of the first address, if none accepts the connection
      */
-    private static Socket connect(Address address, int timeoutMs) throws IOException {
+    static Socket connect(InetAddress[] candidates, int port, int timeoutMs) throws IOException {
         IOException first = null;
-        for (var candidate : InetAddress.getAllByName(address.host())) {
+        for (var candidate : candidates) {
             var socket = new Socket();
             try {
-                socket.connect(new InetSocketAddress(candidate, address.port()), timeoutMs);
+                socket.connect(new InetSocketAddress(candidate, port), timeoutMs);
                 return socket;
             } catch (IOException e) {
                 socket.close();
