@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +20,8 @@ import io.barnabas.broker.controlplane.ConnectedNodes;
 import io.barnabas.broker.controlplane.ControllerAddresses;
 import io.barnabas.broker.controlplane.ControllerChannel;
 import io.barnabas.broker.controlplane.ControllerLifecycle;
+import io.barnabas.broker.controlplane.FirstQuorum;
+import io.barnabas.broker.controlplane.InitialVoters;
 import io.barnabas.broker.controlplane.LocalControllerChannel;
 import io.barnabas.broker.controlplane.MetadataFeed;
 import io.barnabas.broker.controlplane.MetadataFollower;
@@ -51,6 +54,8 @@ import io.barnabas.metadata.MetadataNode;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.DaemonThreads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The controller part of a node: the controller listeners, this node's member of the metadata quorum, and the
@@ -58,6 +63,7 @@ import io.barnabas.storage.runtime.DaemonThreads;
  * vote. Used by the thread that starts and closes the node.
  */
 final class ControllerServer implements ControlPlane {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerServer.class);
     private static final int IO_THREADS = 1;
 
     private final BrokerConfig config;
@@ -69,6 +75,7 @@ final class ControllerServer implements ControlPlane {
     private final NetworkServer network;
     private final BoundListeners listeners;
     private PeerSettings peerSettings;
+    private ControllerAddresses addresses;
     private MetadataNode node;
     private MetadataFollower follower;
     private ControllerChannel channel;
@@ -106,18 +113,23 @@ final class ControllerServer implements ControlPlane {
         var voters = MetadataVoter.voters(config);
         boolean areFixed = MetadataVoter.areFixed(config);
         var timer = parts.add(new WheelTimer());
-        var addresses =
+        addresses =
                 new ControllerAddresses(config, voters, () -> node.metadata().image());
+        var toVoters = connect();
         var transport = areFixed && voters.size() == 1
                 ? null
                 : new PeerRaftTransport(
-                        connectTo(addresses),
+                        toVoters,
                         identity.clusterId(),
                         config.nodeId(),
                         identity.metadataDirId(),
                         areFixed ? voters.keySet() : Set.of(),
                         timer);
-        node = parts.add(MetadataVoter.create(config, identity.clusterId(), voters, transport, onFatal));
+        var first = areFixed && transport != null
+                ? new FirstQuorum(config.nodeId(), voters.keySet(), transport, toVoters, timer)
+                : null;
+        node = parts.add(
+                MetadataVoter.create(config, identity.clusterId(), voters, first == null ? transport : first, onFatal));
         var cluster = Cluster.withoutReplicas(config.nodeId(), identity.clusterId());
         node.metadata().listen(cluster::apply);
         var self = new QuorumMember(config.kraftVersion(), identity.metadataDirId(), listeners.ofControllers(voters));
@@ -138,24 +150,28 @@ final class ControllerServer implements ControlPlane {
         follower = new MetadataFollower(
                 config.nodeId(),
                 identity.clusterId(),
-                parts.add(connectTo(addresses)),
+                parts.add(connect()),
                 addresses,
                 node.metadata(),
                 parts.add(new DaemonThreads("metadata-follower", 1)),
                 timer,
-                this::isWithoutLeader,
+                this::needsFeed,
                 failure -> onFatal.run());
         var active = new ActiveControllerChannel(
                 config.nodeId(),
                 () -> isWithoutLeader() ? follower.leaderId() : node.leaderId(),
                 local,
-                parts.add(connectTo(addresses)),
+                parts.add(connect()),
                 timer,
                 Clock.SYSTEM);
         channel = transport == null ? local : active;
         network.serve(handlers, new FailureLog(), telemetry);
         node.start();
-        if (!areFixed) {
+        if (first != null) {
+            var log = node.quorum().describe();
+            first.start(log.lastIndex() > 0 || log.committedIndex() > 0, this::workWithoutVote);
+        }
+        if (!areFixed || !node.voters().equals(List.copyOf(voters.keySet()))) {
             followWithoutVote();
         }
         watches.follow(() -> addresses(self));
@@ -211,15 +227,39 @@ final class ControllerServer implements ControlPlane {
 
     /** The addresses at which other nodes connect to the controllers. */
     private SortedMap<Integer, HostPort> addresses(QuorumMember self) {
-        var addresses = new TreeMap<Integer, HostPort>();
+        var all = new TreeMap<Integer, HostPort>();
         self.controllers(node.voters(), node.metadata().image()).forEach((id, known) -> known.stream()
                 .findFirst()
-                .ifPresent(listener -> addresses.put(id, new HostPort(listener.host(), listener.port()))));
-        return addresses;
+                .map(listener -> new HostPort(listener.host(), listener.port()))
+                .or(() -> Optional.ofNullable(addresses.apply(id)))
+                .ifPresent(address -> all.put(id, address)));
+        return all;
     }
 
     private boolean isWithoutLeader() {
         return node.leaderId() == MetadataNode.Lead.NOBODY;
+    }
+
+    /**
+     * The feed also has the addresses of the voters. Fixed voters do not register theirs, so a node that no longer has
+     * controller.quorum.voters learns them in no other way.
+     */
+    private boolean needsFeed() {
+        int leader = node.leaderId();
+        return leader == MetadataNode.Lead.NOBODY || leader != config.nodeId() && addresses.apply(leader) == null;
+    }
+
+    /** This node was added to controller.quorum.voters of a cluster that existed already. */
+    private void workWithoutVote() {
+        try {
+            // Without controller.quorum.voters and this file, it would begin a quorum of its own.
+            InitialVoters.write(config, List.of());
+        } catch (IOException e) {
+            LOG.error(
+                    "Format this node again with --no-initial-controllers before you remove controller.quorum.voters",
+                    e);
+        }
+        followWithoutVote();
     }
 
     /**
@@ -228,7 +268,7 @@ final class ControllerServer implements ControlPlane {
      */
     private void followWithoutVote() {
         Runnable startIfNeeded = () -> {
-            if (isWithoutLeader()) {
+            if (needsFeed()) {
                 follower.start();
             }
         };
@@ -236,7 +276,7 @@ final class ControllerServer implements ControlPlane {
         startIfNeeded.run();
     }
 
-    private PeerConnections connectTo(ControllerAddresses addresses) {
+    private PeerConnections connect() {
         return new PeerConnections(threads, limits, peerSettings, addresses);
     }
 

@@ -1,8 +1,10 @@
 package io.barnabas.broker.controlplane;
 
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -24,6 +26,9 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
     private final String listenerName;
     private final Supplier<MetadataImage> metadata;
     private final SortedMap<Integer, HostPort> configured;
+    /** A controller may know fewer addresses than the one that was asked before it. */
+    private final Map<Integer, HostPort> everLearned = new ConcurrentHashMap<>();
+
     private volatile SortedMap<Integer, HostPort> learned = new TreeMap<>();
     private volatile Consumer<SortedMap<Integer, HostPort>> onLearned = controllers -> {};
 
@@ -46,6 +51,7 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
     /** Stores the addresses that another controller sent. */
     void learn(SortedMap<Integer, HostPort> controllers) {
         if (!controllers.equals(learned)) {
+            everLearned.putAll(controllers);
             learned = controllers;
             onLearned.accept(controllers);
         }
@@ -75,7 +81,7 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
                 .filter(endpoint -> endpoint.name().equals(listenerName))
                 .map(ControllerAddresses::address)
                 .findFirst()
-                .orElseGet(() -> learned.getOrDefault(id, configured.get(id)));
+                .orElseGet(() -> everLearned.getOrDefault(id, configured.get(id)));
     }
 
     private static HostPort address(RegisterControllerRecord.ControllerEndpoint endpoint) {

@@ -30,6 +30,7 @@ public final class ControllerLifecycle {
     private final Supplier<List<Integer>> voters;
     private final ControllerChannel controller;
     private final Timer timer;
+    private volatile boolean hasWarned;
 
     /**
      * @param isFixed whether {@code controller.quorum.voters} contains the addresses of the controllers. The registration
@@ -126,6 +127,13 @@ public final class ControllerLifecycle {
         if (error == ErrorCode.NONE) {
             LOG.info("This controller is now a voter (controller.quorum.auto.join.enable)");
         } else if (error == ErrorCode.REQUEST_TIMED_OUT) {
+            timer.schedule(RETRY_MS, this::join);
+        } else if (error == ErrorCode.UNSUPPORTED_VERSION) {
+            // The active controller has controller.quorum.voters. In a rolling restart, it may be the last to lose it.
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn("This controller cannot become a voter yet, and keeps trying: {}", response.errorMessage());
+            }
             timer.schedule(RETRY_MS, this::join);
         } else if (error != ErrorCode.DUPLICATE_VOTER) {
             LOG.warn("This controller could not become a voter: {}", response.errorMessage());

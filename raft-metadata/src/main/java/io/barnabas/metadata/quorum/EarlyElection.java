@@ -40,10 +40,7 @@ final class EarlyElection {
 
     /** See {@link Quorum#startElection}. */
     void start(int endedNodeId, RaftMessageServer server) {
-        var now = state();
-        if (now == null) {
-            return;
-        }
+        var now = state.get();
         List<Integer> voters = now.voters();
         if (now.leaderId() != endedNodeId && now.leaderId() != NodeNames.NOBODY || !voters.contains(nodeId)) {
             return;
@@ -65,15 +62,6 @@ final class EarlyElection {
                         },
                         TIMEOUT_MS);
             }
-        }
-    }
-
-    /** Null while JRaft stops. */
-    private QuorumState state() {
-        try {
-            return state.get();
-        } catch (IllegalStateException e) {
-            return null;
         }
     }
 
@@ -112,8 +100,8 @@ final class EarlyElection {
      * decides all other requests. May read from the disk.
      */
     boolean grants(int candidate, RequestVoteRequest request) {
-        var now = state();
-        int leader = now == null ? NodeNames.NOBODY : now.leaderId();
+        var now = state.get();
+        int leader = now.leaderId();
         if (!request.getPreVote()
                 || leader == NodeNames.NOBODY
                 || leader == nodeId

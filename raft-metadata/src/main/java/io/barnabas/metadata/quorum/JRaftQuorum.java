@@ -118,7 +118,7 @@ public final class JRaftQuorum implements Quorum {
     }
 
     /**
-     * Returns a member of a quorum whose voters are always those of the configuration.
+     * Returns a member of a quorum whose voters never change. They are those of the configuration when the log began.
      *
      * @param transport closed with the quorum
      */
@@ -176,7 +176,7 @@ public final class JRaftQuorum implements Quorum {
                     : storage.log().voters();
             fold.beginWith(firstVoters);
             if (areVotersFixed) {
-                requireSameVoters();
+                compareVoters();
             } else if (!firstVoters.equals(List.of(config.nodeId()))) {
                 restoreCommittedEntries();
             }
@@ -336,17 +336,29 @@ public final class JRaftQuorum implements Quorum {
     }
 
     /**
-     * Refuses to start if the configured voters differ from those in the log, because the configuration would have no
-     * effect.
+     * The voters of the log stay, whatever the configuration says: nodes get a new list one after the other, and two
+     * lists could have two majorities. Refuses to start if the configuration lacks the addresses of too many of them.
      */
-    private void requireSameVoters() throws IOException {
+    private void compareVoters() throws IOException {
         var known = storage.log().voters();
         var named = List.copyOf(config.voters().keySet());
-        if (!known.isEmpty() && !known.equals(named)) {
-            throw new IOException("The metadata log in " + config.directory() + " belongs to the voters " + known
-                    + ", but the configuration names " + named + ". Correct controller.quorum.voters, or replace it by"
+        if (known.isEmpty() || known.equals(named)) {
+            return;
+        }
+        var difference = "The metadata log in " + config.directory() + " belongs to the voters " + known
+                + ", but the configuration names " + named;
+        if (!known.contains(config.nodeId())
+                || 2 * known.stream().filter(named::contains).count() <= known.size()) {
+            throw new IOException(difference + ". Correct controller.quorum.voters, or replace it by"
                     + " controller.quorum.bootstrap.servers if voters were added or removed while the cluster ran.");
         }
+        LOG.warn(
+                "{}. The cluster continues with the voters {}, and needs more than half of them. To change the voters,"
+                        + " replace controller.quorum.voters by controller.quorum.bootstrap.servers on all nodes,"
+                        + " restart them one after the other, and run kafka-metadata-quorum.sh add-controller or"
+                        + " remove-controller",
+                difference,
+                known);
     }
 
     private void awaitLeadership() throws IOException {
@@ -418,6 +430,17 @@ public final class JRaftQuorum implements Quorum {
 
     @Override
     public QuorumState describe() {
+        try {
+            if (node != null) {
+                return describeRunning();
+            }
+        } catch (IllegalStateException e) {
+            LOG.debug("JRaft is starting or stopping", e);
+        }
+        return new QuorumState(NodeNames.NOBODY, 0, List.of(), List.of(), 0, 0, Map.of());
+    }
+
+    private QuorumState describeRunning() {
         boolean leads = node.isLeader();
         List<Integer> learners;
         try {
