@@ -35,6 +35,7 @@ public record AdoptionReport(List<String> contents, List<String> differences) {
             DelegationTokenRecord.class, "delegation tokens",
             UserScramCredentialRecord.class, "SCRAM credentials of users");
 
+    private static final String IGNORED = " will be ignored, as in Apache Kafka 4, which has no such config.";
     private static final String SHARE_GROUPS = "__share_group_state";
 
     static AdoptionReport of(BrokerConfig config, StoppedNode node, MetadataImage image) throws IOException {
@@ -78,6 +79,17 @@ public record AdoptionReport(List<String> contents, List<String> differences) {
             var idle = EffectiveKeys.idle(image.configs().of(ResourceType.TOPIC, topic));
             if (!idle.isEmpty()) {
                 lines.add("Topic " + topic + ": " + String.join(", ", idle) + " have no effect.");
+            }
+            var removed = EffectiveKeys.removedFromTopics(image.configs().of(ResourceType.TOPIC, topic));
+            if (!removed.isEmpty()) {
+                lines.add("Topic " + topic + ": " + String.join(", ", removed) + IGNORED);
+            }
+        }
+        for (var broker : image.configs().names(ResourceType.BROKER)) {
+            var unknown = EffectiveKeys.unknownToBrokers(image.configs().of(ResourceType.BROKER, broker));
+            if (!unknown.isEmpty()) {
+                lines.add((broker.isEmpty() ? "All brokers" : "Broker " + broker) + ": " + String.join(", ", unknown)
+                        + IGNORED);
             }
         }
         lines.addAll(config.warnings());

@@ -12,10 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.controlplane.MetadataVoter;
+import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.metadata.StoredMetadata;
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.protocol.metadata.ConfigRecord;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -111,6 +117,23 @@ class MigrationToolIT {
     }
 
     /** The advice may be to change the owner of the directory, so it must not name that of the configuration file. */
+    @Test
+    void storedKeysThatKafka4RemovedAreReported() throws Exception {
+        makeTopic();
+        var config = BrokerConfig.load(file, Map.of());
+        var ofKafka3 = new ConfigRecord()
+                .resourceType(ResourceType.TOPIC.id())
+                .resourceName(TOPIC)
+                .name("message.format.version")
+                .value("3.0");
+        try (var stored = StoredMetadata.open(MetadataVoter.stopped(config, DirectoryIdentity.ensure(config)))) {
+            stored.append(Stream.of(ofKafka3));
+        }
+        assertEquals(0, run("hand-back", file, "--yes").code());
+        var report = run("adopt", file);
+        assertTrue(report.out().contains("Topic moved: message.format.version will be ignored"), report::toString);
+    }
+
     @Test
     void errorsAreAboutTheDataAndNotAboutTheConfiguration() {
         var data = home.resolve("data");
