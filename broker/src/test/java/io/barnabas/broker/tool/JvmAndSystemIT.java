@@ -59,6 +59,7 @@ class JvmAndSystemIT {
                 "_JAVA_OPTIONS")) {
             assertFalse(flags(variable, "-Da=b -XX:+UseG1GC").contains("+UseSerialGC"), variable);
         }
+        assertFalse(flags("KAFKA_OPTS", "-XX:+UseZGC").contains("HugePages"));
         var file = Files.writeString(dir.resolve("options"), "-XX:+UseParallelGC\n");
         assertTrue(flags("KAFKA_OPTS", "@" + file).contains("+UseParallelGC"));
         assertTrue(flags("KAFKA_OPTS", "-XX:VMOptionsFile=" + file).contains("+UseParallelGC"));
