@@ -4,21 +4,28 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.admin.AdminEndpoints;
 import io.barnabas.broker.admin.NodeMetrics;
+import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.config.UnenforcedSecurity;
+import io.barnabas.broker.controlplane.HeapWarnings;
 import io.barnabas.broker.controlplane.NodeIdentity;
 import io.barnabas.broker.controlplane.RefusedBrokerException;
 import io.barnabas.broker.handler.Authorizer;
 import io.barnabas.broker.network.ConnectionLimits;
+import io.barnabas.broker.network.Descriptors;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.metadata.controller.PartitionHeap;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.RealDisk;
@@ -40,6 +47,11 @@ public final class Broker implements AutoCloseable {
     private final StartedParts parts = new StartedParts();
     private final Map<String, Integer> ports = new HashMap<>();
     private final CountDownLatch terminated = new CountDownLatch(1);
+    private final NodeStatus status = new NodeStatus();
+    /** Completes when the start has ended, in success or failure. */
+    private final CompletableFuture<Void> booted = new CompletableFuture<>();
+
+    private volatile BrokerServer server;
     private volatile boolean started;
 
     private Broker(BrokerConfig config, Runnable onFatal, Authorizer authorizer) {
@@ -64,7 +76,13 @@ public final class Broker implements AutoCloseable {
      * @throws BrokerStartException if the start fails for any other reason; nothing is left running
      */
     public static Broker start(BrokerConfig config, Runnable onFatal, Authorizer authorizer) {
+        return start(config, onFatal, authorizer, stop -> {});
+    }
+
+    /** @param onCreated gets an action that stops the node before the process ends, also while the node starts */
+    static Broker start(BrokerConfig config, Runnable onFatal, Authorizer authorizer, Consumer<Runnable> onCreated) {
         var broker = new Broker(config, onFatal, authorizer);
+        onCreated.accept(broker::stopForExit);
         try {
             broker.boot();
             return broker;
@@ -80,6 +98,17 @@ public final class Broker implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             broker.close();
             throw e;
+        } finally {
+            broker.booted.complete(null);
+        }
+    }
+
+    /** A node that waits for the quorum or loads its logs has changed nothing yet, so the process can just end. */
+    private void stopForExit() {
+        var broker = server;
+        if (started || broker != null && broker.abortJoin()) {
+            booted.join();
+            close();
         }
     }
 
@@ -91,14 +120,20 @@ public final class Broker implements AutoCloseable {
         }
         refuseUnsupported(config);
         var telemetry = newTelemetry();
-        var limits = new ConnectionLimits(config.intValue("max.connections"), Clock.SYSTEM::nanoTime);
+        var limits = new ConnectionLimits(
+                config.intValue("max.connections"), config.socketRequestMaxBytes(), Clock.SYSTEM::nanoTime);
         ControlPlane controllers = parts.add(
                 config.isController()
-                        ? new ControllerServer(config, limits, telemetry, authorizer)
-                        : new ControllerClient(config, limits));
+                        ? new ControllerServer(config, limits.ofController(), telemetry, authorizer)
+                        : new ControllerClient(config, limits.ofController()));
         String welcome = config.isBroker()
                 ? bootBroker(controllers, limits, telemetry, startedNanos)
-                : bootController(controllers);
+                : bootController(controllers, limits, telemetry);
+        if (server != null && !config.adminListeners().isEmpty()) {
+            server.reportTo(status);
+        } else if (server == null && controllers instanceof ControllerServer controller) {
+            controller.reportTo(status);
+        }
         started = true;
         LOG.info("[KafkaRaftServer nodeId={}] Kafka Server started", config.nodeId());
         LOG.info(
@@ -124,17 +159,27 @@ public final class Broker implements AutoCloseable {
             throws IOException {
         var environment = new RealEnvironment(config, limits, telemetry);
         var broker = parts.add(new BrokerServer(config, environment, telemetry, authorizer));
+        server = broker;
 
         // Bind the ports first: a start that cannot succeed should fail before it touches the disk.
         environment.bind();
         controllers.bind();
         ports.putAll(environment.listeners().ports());
         ports.putAll(controllers.ports());
+        openAdminEndpoints(telemetry);
 
         // The metadata quorum and the log recovery do not need each other, so they start in parallel.
         var identity = NodeIdentity.of(config);
+        var heap = PartitionHeap.ofThisProcess();
+        var crowded = HeapWarnings.ofLogDirs(heap, config.logDirs());
+        crowded.ifPresent(LOG::warn);
         broker.openLogs(identity, this::onFatalDiskFailure);
         startControlPlane(controllers, identity);
+        if (crowded.isEmpty()) {
+            HeapWarnings.ofMetadata(heap, controllers.metadata().image(), config.nodeId())
+                    .ifPresent(LOG::warn);
+        }
+        status.starting("loads its logs and registers with the controller");
         try {
             broker.join(controllers.metadata(), controllers.channel())
                     .toCompletableFuture()
@@ -157,15 +202,25 @@ public final class Broker implements AutoCloseable {
     }
 
     /** @return a sentence for the log that says who can connect to which port */
-    private String bootController(ControlPlane controllers) throws IOException {
+    private String bootController(ControlPlane controllers, ConnectionLimits limits, Telemetry telemetry)
+            throws IOException {
         controllers.bind();
         ports.putAll(controllers.ports());
+        openAdminEndpoints(telemetry);
         startControlPlane(controllers, NodeIdentity.of(config));
+        limits.connectionsByDescriptors(Descriptors.forConnections(0));
         return "Brokers can connect to port "
                 + controllers.ports().values().stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
+    private void openAdminEndpoints(Telemetry telemetry) {
+        if (!config.adminListeners().isEmpty()) {
+            parts.add(AdminEndpoints.open(config.adminListeners(), telemetry, status::healthz, status::readyz, status));
+        }
+    }
+
     private void startControlPlane(ControlPlane controllers, NodeIdentity identity) throws IOException {
+        status.starting("waits until a controller is active, for which more than half of them must run");
         controllers.start(identity, onFatal);
         if (UnenforcedSecurity.reliesOnNoAcls(config)
                 && controllers.metadata().image().carried().hasAcls()) {

@@ -51,9 +51,10 @@ public interface BrokerEnvironment extends AutoCloseable {
     /**
      * Creates connections to other brokers. They are closed with this object.
      *
+     * @param clusterId a node of another cluster at such an address is not accepted
      * @param addresses the address of a broker; null if it is unknown
      */
-    Peers connectTo(IntFunction<HostPort> addresses);
+    Peers connectTo(String clusterId, IntFunction<HostPort> addresses);
 
     /**
      * Starts to accept clients.

@@ -2,6 +2,7 @@ package io.barnabas.broker;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import io.barnabas.broker.admin.AdminEndpoints;
 import io.barnabas.broker.admin.ElectionMetrics;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.LogMetrics;
+import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.admin.ReplicationMetrics;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.HostPort;
@@ -38,6 +40,9 @@ import io.barnabas.broker.groupview.Lags;
 import io.barnabas.broker.groupview.LeaderWatermarks;
 import io.barnabas.broker.handler.Authorizer;
 import io.barnabas.broker.handler.HandlerRegistry;
+import io.barnabas.broker.history.Abandonment;
+import io.barnabas.broker.history.HistoryCheck;
+import io.barnabas.broker.history.PositionWriter;
 import io.barnabas.broker.partition.Maintenance;
 import io.barnabas.broker.partition.Moves;
 import io.barnabas.broker.partition.Partitions;
@@ -93,7 +98,7 @@ public final class BrokerServer implements AutoCloseable {
     private Partitions partitions;
     private Compaction compaction;
     private Cluster cluster;
-    private BrokerLifecycle lifecycle;
+    private volatile BrokerLifecycle lifecycle;
     private DirectoryAssignments assignments;
     private FullDisks fullDisks;
     private Moves moves;
@@ -134,18 +139,33 @@ public final class BrokerServer implements AutoCloseable {
     /**
      * Creates all parts as soon as the logs are open, and registers this broker with the controller. The stage completes
      * once the controller has unfenced the broker, and its partitions have caught up with the metadata. It fails with
-     * {@link RefusedBrokerException} if the controller refuses to register this broker.
+     * {@link RefusedBrokerException} if the controller refuses to register this broker, or if the metadata has
+     * another history than the logs.
      *
      * @param metadata the committed metadata that this node follows. The metadata on its disk must be loaded already
      */
     public CompletionStage<Void> join(CommittedMetadata metadata, ControllerChannel controller) {
+        boolean abandons;
+        try {
+            abandons = new HistoryCheck(config, environment.disk(), metadata.image()).abandons();
+        } catch (RefusedBrokerException e) {
+            return CompletableFuture.failedFuture(e);
+        }
         logs = recovering.await(metadata::image);
+        return abandons
+                ? Abandonment.ask(config.nodeId(), logs, metadata, controller)
+                        .thenComposeAsync(done -> register(metadata, controller), environment.readThreads())
+                : register(metadata, controller);
+    }
+
+    private CompletionStage<Void> register(CommittedMetadata metadata, ControllerChannel controller) {
+        logs.beginWriting();
         var timer = environment.timer();
         var clock = environment.clock();
         var readers = environment.readThreads();
         var workers = new Workers(
                 environment.workerCount(), environment.ioThreads(), environment.flushThreads(), logs::newGroupCommit);
-        peers = environment.connectTo(broker -> addressOf(broker, metadata.image()));
+        peers = environment.connectTo(identity.clusterId(), broker -> addressOf(broker, metadata.image()));
         leaderThrottle = new ReplicationThrottle(clock);
         replication = parts.add(new ReplicaFetchers(
                 ReplicaFetchSettings.of(config, () -> lifecycle.epoch()),
@@ -224,7 +244,8 @@ public final class BrokerServer implements AutoCloseable {
         logs.checkSpace();
         missing = MissingReplicas.among(metadata.image(), config.nodeId(), logs);
         missing.markOffline(logs, partitions);
-        metadata.listen(parts.add(metadataPublisher(incarnationId)));
+        var position = parts.add(new PositionWriter(logs, readers));
+        metadata.listen(parts.add(metadataPublisher(incarnationId, position)));
         parts.add(() -> environment.await(lifecycle.stop(), SHUTDOWN_WAIT_MS));
         return lifecycle.start().thenCompose(cluster::applied);
     }
@@ -246,8 +267,9 @@ public final class BrokerServer implements AutoCloseable {
      * Lists the parts that receive metadata changes. The order matters: for example, clients must not see a new topic
      * before they can write to it.
      */
-    private MetadataPublisher metadataPublisher(Uuid incarnationId) {
+    private MetadataPublisher metadataPublisher(Uuid incarnationId, PositionWriter position) {
         var followers = new ArrayList<Consumer<MetadataChange>>();
+        followers.add(position::apply);
         followers.add(new Cordons(nodeConfig, logs, lifecycle::sendHeartbeat)::apply);
         followers.add(new PartitionReconciler(config.nodeId(), incarnationId, partitions, nodeConfig)::apply);
         followers.add(
@@ -295,9 +317,6 @@ public final class BrokerServer implements AutoCloseable {
                 config.intValue("transaction.max.timeout.ms"),
                 address());
         hangingTransactions.start();
-        if (!config.adminListeners().isEmpty()) {
-            openAdminEndpoints();
-        }
     }
 
     /** The address of this broker, for the commands that the log suggests. */
@@ -311,7 +330,21 @@ public final class BrokerServer implements AutoCloseable {
         return partitions;
     }
 
-    private void openAdminEndpoints() {
+    /**
+     * Makes the stage of {@link #join} fail if it waits for the controller. Any thread.
+     *
+     * @return whether the logs are in use, so that this object must be closed to mark them as clean
+     */
+    boolean abortJoin() {
+        var registering = lifecycle;
+        if (registering != null) {
+            registering.abortStart();
+        }
+        return registering != null;
+    }
+
+    /** Answers the admin endpoints from now on. Precondition: {@link #serve} has returned. */
+    void reportTo(NodeStatus status) {
         var health = new Health(
                 environment::silentThreads, logs, logs.offline(), partitions, cluster, lifecycle, () -> serving);
         AdminEndpoints.gauges(telemetry, partitions, environment::connectionCount, () -> serving);
@@ -334,7 +367,7 @@ public final class BrokerServer implements AutoCloseable {
         }
         var pages = new WebPageEntrance(
                 new GroupPages(groups), () -> Site.ofBroker(config, environment.advertisedListeners()));
-        parts.add(AdminEndpoints.open(config.adminListeners(), telemetry, health::healthz, health::readyz, pages));
+        status.started(health::healthz, health::readyz, pages);
     }
 
     private Maintenance.Periods maintenancePeriods() {

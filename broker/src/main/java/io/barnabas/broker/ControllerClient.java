@@ -88,6 +88,7 @@ final class ControllerClient implements ControlPlane {
                 (context, request) -> CompletableFuture.failedFuture(
                         new ApiException(ErrorCode.NOT_CONTROLLER, "This node is not a controller.")),
                 connect(),
+                () -> metadata.image().history(),
                 timer,
                 Clock.SYSTEM);
         showSignsOfLife();

@@ -28,6 +28,7 @@ import io.barnabas.broker.handler.cluster.UnregisterBrokerHandler;
 import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
 import io.barnabas.broker.handler.config.ConfigHandlers;
+import io.barnabas.broker.handler.controller.AbandonHistoryHandler;
 import io.barnabas.broker.handler.controller.AllocateProducerIdsHandler;
 import io.barnabas.broker.handler.controller.AlterPartitionHandler;
 import io.barnabas.broker.handler.controller.AssignReplicasToDirsHandler;
@@ -99,11 +100,13 @@ final class ControllerHandlers {
         handlers.add(new AssignReplicasToDirsHandler(call(controller::assignReplicasToDirs)));
         handlers.addAll(SecurityHandlers.ofController(new UnsupportedLog(clock::nanoTime)));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
+        handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
         handlers.add(new ControllerRegistrationHandler(call(controller::registerController)));
         handlers.addAll(List.of(ofQuorum));
         var ofClients = new HandlerRegistry(handlers, authorizer);
         handlers.add(new ForwardToControllerHandler(
-                new LocalControllerChannel(ofClients, () -> controller.image().index())));
+                new LocalControllerChannel(ofClients, () -> controller.image().index()),
+                () -> controller.image().history()));
         return new HandlerRegistry(handlers, authorizer);
     }
 

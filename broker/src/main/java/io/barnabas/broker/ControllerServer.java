@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import io.barnabas.broker.admin.AdminEndpoints;
 import io.barnabas.broker.admin.ControllerMetrics;
+import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.controlplane.ActiveControllerChannel;
@@ -31,6 +31,7 @@ import io.barnabas.broker.controlplane.NodeWatches;
 import io.barnabas.broker.controlplane.PeerRaftTransport;
 import io.barnabas.broker.controlplane.QuorumMember;
 import io.barnabas.broker.controlplane.VoterChanges;
+import io.barnabas.broker.controlplane.VoterHistories;
 import io.barnabas.broker.handler.Authorizer;
 import io.barnabas.broker.handler.FailureLog;
 import io.barnabas.broker.handler.Handler;
@@ -124,6 +125,7 @@ final class ControllerServer implements ControlPlane {
                         config.nodeId(),
                         identity.metadataDirId(),
                         areFixed ? voters.keySet() : Set.of(),
+                        new VoterHistories(() -> node.metadata().image().history(), Clock.SYSTEM),
                         timer);
         var first = areFixed && transport != null
                 ? new FirstQuorum(config.nodeId(), voters.keySet(), transport, toVoters, timer)
@@ -162,6 +164,7 @@ final class ControllerServer implements ControlPlane {
                 () -> isWithoutLeader() ? follower.leaderId() : node.leaderId(),
                 local,
                 parts.add(connect()),
+                () -> node.metadata().image().history(),
                 timer,
                 Clock.SYSTEM);
         channel = transport == null ? local : active;
@@ -192,9 +195,6 @@ final class ControllerServer implements ControlPlane {
             lifecycle.start();
         }
         ControllerMetrics.register(telemetry, config.nodeId(), node.metadata()::image, node.quorum()::describe);
-        if (!config.isBroker() && !config.adminListeners().isEmpty()) {
-            openAdminEndpoints();
-        }
     }
 
     private Handler<?>[] ofQuorum(QuorumMember self, PeerRaftTransport transport, String clusterId, WheelTimer timer) {
@@ -280,17 +280,15 @@ final class ControllerServer implements ControlPlane {
         return new PeerConnections(threads, limits, peerSettings, addresses);
     }
 
-    /** Opens the admin endpoints, unless a broker in the same process does. */
-    private void openAdminEndpoints() {
+    /** Answers the admin endpoints of a node without a broker. Precondition: {@link #start} has returned. */
+    void reportTo(NodeStatus status) {
         var pages = new WebPageEntrance((path, query) -> null, () -> Site.ofController(config, this::brokers));
-        parts.add(AdminEndpoints.open(
-                config.adminListeners(),
-                telemetry,
+        status.started(
                 () -> CheckResult.pass("ok"),
                 () -> isWithoutLeader() && follower.leaderId() == MetadataNode.Lead.NOBODY
                         ? CheckResult.fail("No controller is active.")
                         : CheckResult.pass("ready"),
-                pages));
+                pages);
     }
 
     /** The addresses at which other brokers connect to the running brokers. */

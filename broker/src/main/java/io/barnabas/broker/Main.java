@@ -8,6 +8,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.EmptyVolumes;
+import io.barnabas.broker.handler.Authorizer;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.logging.SignalLog;
 import io.barnabas.broker.network.HostNames;
@@ -89,9 +90,8 @@ public final class Main {
                         "Native libraries are unpacked into {}, because they cannot be loaded from {}",
                         place,
                         System.getProperty("java.io.tmpdir")));
-        var broker = Broker.start(config, Main::halt);
-        Runtime.getRuntime().addShutdownHook(new Thread(broker::close, "shutdown"));
-        return broker;
+        return Broker.start(config, Main::halt, Authorizer.ALLOW_ALL, stop -> Runtime.getRuntime()
+                .addShutdownHook(new Thread(stop, "shutdown")));
     }
 
     private static void startLogging() {

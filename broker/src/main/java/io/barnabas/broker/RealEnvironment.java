@@ -131,8 +131,8 @@ final class RealEnvironment implements BrokerEnvironment {
     }
 
     @Override
-    public Peers connectTo(IntFunction<HostPort> addresses) {
-        return peers.add(new PeerConnections(ioThreads, limits, peerSettings, addresses, readThreads));
+    public Peers connectTo(String clusterId, IntFunction<HostPort> addresses) {
+        return peers.add(new PeerConnections(ioThreads, limits, peerSettings.inCluster(clusterId), addresses));
     }
 
     @Override

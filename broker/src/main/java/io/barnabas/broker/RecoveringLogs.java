@@ -56,7 +56,7 @@ final class RecoveringLogs implements AutoCloseable {
     }
 
     /**
-     * Returns once all logs are open; throws what {@link LogStore#open} throws.
+     * Returns once all logs are open; throws what {@link LogStore#load} throws.
      *
      * @param image the newest committed metadata. The metadata on this disk must be loaded already
      */
@@ -124,7 +124,7 @@ final class RecoveringLogs implements AutoCloseable {
                 .threads(environment.threads())
                 .ids(environment::newId)
                 .build();
-        return LogStore.open(settings, environment.disk(), environment.clock());
+        return LogStore.load(settings, environment.disk(), environment.clock());
     }
 
     private boolean isCompacted(String topic) {

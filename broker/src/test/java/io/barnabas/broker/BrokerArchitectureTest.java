@@ -151,8 +151,8 @@ class BrokerArchitectureTest {
      * <li>{@code Main}, {@code Preload}, {@code RealEnvironment}: they provide the real ones
      * <li>{@code logging}, {@code tool}: they do not take part in the work of a running broker
      *   <li>{@code format}: creates the ids of new log directories, before the broker starts
-     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code LoopProbe}: the threads of the
-     *       admin endpoint, which wait for answers. A simulation does not open it
+     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code ExchangeThreads}, {@code
+     *       LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
      *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code HostNames}: a simulation replaces them
      * </ul>
      */
@@ -169,7 +169,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|WheelTimer|RequestThreads|HostNames)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|WheelTimer|RequestThreads|HostNames)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

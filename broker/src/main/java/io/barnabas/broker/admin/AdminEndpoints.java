@@ -3,6 +3,7 @@ package io.barnabas.broker.admin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -26,10 +27,10 @@ public final class AdminEndpoints implements AutoCloseable {
     private final Supplier<CheckResult> healthz;
     private final Supplier<CheckResult> readyz;
     private final AdminEndpoint.Pages pages;
-    /** Guarded by this object, like {@code closed}. */
+    /** Used by the thread that opens them, and after its end by {@link #close}. */
     private final List<AdminEndpoint> opened = new ArrayList<>();
 
-    private boolean closed;
+    private final CompletableFuture<Void> opening = new CompletableFuture<>();
 
     private AdminEndpoints(
             Telemetry telemetry,
@@ -55,7 +56,7 @@ public final class AdminEndpoints implements AutoCloseable {
             Supplier<CheckResult> readyz,
             AdminEndpoint.Pages pages) {
         var endpoints = new AdminEndpoints(telemetry, healthz, readyz, pages);
-        var opener = new Thread(() -> listeners.forEach(endpoints::open), "admin-start");
+        var opener = new Thread(() -> endpoints.openAll(listeners), "admin-start");
         opener.setDaemon(true);
         opener.start();
         return endpoints;
@@ -84,13 +85,21 @@ public final class AdminEndpoints implements AutoCloseable {
                 () -> serving.getAsBoolean() ? STATE_RUNNING : STATE_STOPPING);
     }
 
+    private void openAll(List<HostPort> listeners) {
+        try {
+            listeners.forEach(this::open);
+        } finally {
+            opening.complete(null);
+        }
+    }
+
     private void open(HostPort listener) {
         try {
             var endpoint = AdminEndpoint.open(listener.host(), listener.port(), telemetry, healthz, readyz, pages);
             LOG.info(
                     "The web page, /metrics, /healthz and /readyz are at http://{}",
                     new HostPort(listener.host(), endpoint.port()));
-            keep(endpoint);
+            opened.add(endpoint);
         } catch (IOException e) {
             LOG.warn(
                     "The broker runs without its web page, /metrics, /healthz and /readyz. {}",
@@ -98,17 +107,10 @@ public final class AdminEndpoints implements AutoCloseable {
         }
     }
 
-    private synchronized void keep(AdminEndpoint endpoint) {
-        if (closed) {
-            endpoint.close();
-        } else {
-            opened.add(endpoint);
-        }
-    }
-
+    /** Waits for the opening, so that the reason for a failed start is the last line of the log. */
     @Override
-    public synchronized void close() {
-        closed = true;
+    public void close() {
+        opening.join();
         opened.forEach(AdminEndpoint::close);
     }
 }

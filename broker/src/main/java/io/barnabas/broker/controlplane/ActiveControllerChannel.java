@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.peer.Lane;
@@ -14,6 +15,7 @@ import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.controller.ControllerException;
+import io.barnabas.metadata.image.History;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -50,6 +52,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
     private final IntSupplier leaderId;
     private final ControllerChannel local;
     private final Peers peers;
+    private final Supplier<History> history;
     private final Timer timer;
     private final Clock clock;
     private volatile BooleanSupplier isQuorumGone = () -> false;
@@ -58,9 +61,17 @@ public final class ActiveControllerChannel implements ControllerChannel {
      * @param leaderId the node that leads the metadata quorum, as far as this node knows; -1 if it knows none
      * @param local the controller of this node
      * @param peers the controllers at the addresses of their controller listeners
+     * @param history of this node's metadata. A controller with another one refuses all requests
      */
     public ActiveControllerChannel(
-            int nodeId, IntSupplier leaderId, ControllerChannel local, Peers peers, Timer timer, Clock clock) {
+            int nodeId,
+            IntSupplier leaderId,
+            ControllerChannel local,
+            Peers peers,
+            Supplier<History> history,
+            Timer timer,
+            Clock clock) {
+        this.history = history;
         this.nodeId = nodeId;
         this.leaderId = leaderId;
         this.local = local;
@@ -186,7 +197,10 @@ public final class ActiveControllerChannel implements ControllerChannel {
         private ForwardToControllerRequest envelope(boolean isOwn) {
             var body = new WireWriter();
             request.write(body, version);
+            var position = history.get().position();
             return new ForwardToControllerRequest()
+                    .historyEra(position.era())
+                    .historyIndex(position.index())
                     .requestApiKey(request.apiKey())
                     .requestApiVersion(version)
                     .principal(isOwn ? null : context.principal())

@@ -107,7 +107,8 @@ public final class BrokerLifecycle {
     /** Whether this broker is unfenced, judging by the controller's answers to the last few heartbeats. */
     public boolean isUnfenced() {
         return alive
-                && clock.nanoTime() - answeredNanos < TimeUnit.MILLISECONDS.toNanos(HEARTBEATS_MISSED * heartbeatMs);
+                && clock.nanoTime() - answeredNanos
+                        < TimeUnit.MILLISECONDS.toNanos(HEARTBEATS_MISSED * Math.max(heartbeatMs, RETRY_MS));
     }
 
     /**
@@ -122,6 +123,11 @@ public final class BrokerLifecycle {
             beat();
         }
         return mayShutDown;
+    }
+
+    /** Makes the stage of {@link #start} fail, unless it is complete. */
+    public void abortStart() {
+        unfenced.completeExceptionally(new RefusedBrokerException("It was stopped before it had joined the cluster."));
     }
 
     /** Sends a heartbeat now, so that the controller learns of a change before any later request. */

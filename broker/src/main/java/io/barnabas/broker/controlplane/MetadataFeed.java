@@ -2,6 +2,7 @@ package io.barnabas.broker.controlplane;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,9 @@ import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode.Lead;
 import io.barnabas.metadata.controller.CommittedMetadata;
+import io.barnabas.metadata.controller.RecentBatches;
 import io.barnabas.metadata.controller.SnapshotCodec;
+import io.barnabas.metadata.image.History;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.message.MetadataFeedResponse;
@@ -77,13 +80,18 @@ public final class MetadataFeed {
                     .clusterId(clusterId));
         }
         var following = metadata.recent().after(request.lastIndex(), MAX_RESPONSE_BYTES);
-        if (following.isEmpty()) {
+        if (following.isEmpty() && !isOfOtherHistory(request, metadata.image().history())) {
             return CompletableFuture.supplyAsync(() -> pieces(request), encoder);
         }
         var poll = new Poll(request);
         waiting.add(poll);
         poll.endIfReady();
         return poll.answer;
+    }
+
+    private static boolean isOfOtherHistory(MetadataFeedRequest request, History history) {
+        return !request.historyEra().isEmpty()
+                && history.contradicts(new History.Position(request.historyEra(), request.lastIndex()));
     }
 
     /** A request that waits for new metadata. */
@@ -100,7 +108,15 @@ public final class MetadataFeed {
         }
 
         void endIfReady() {
-            var following = metadata.recent().after(request.lastIndex(), MAX_RESPONSE_BYTES);
+            var image = metadata.image();
+            if (isOfOtherHistory(request, image.history())) {
+                end(response().isOtherHistory(true));
+                return;
+            }
+            // The histories can be compared only when this controller has caught up with the node.
+            var following = image.index() < request.lastIndex()
+                    ? Optional.of(List.<RecentBatches.Batch>of())
+                    : metadata.recent().after(request.lastIndex(), MAX_RESPONSE_BYTES);
             var known = lead.get();
             boolean isNewLead = known.nodeId() != Lead.NOBODY && known.term() > request.leaderTerm();
             // If the batches are no longer in memory, this response is empty, and the node gets a snapshot with its
@@ -125,8 +141,11 @@ public final class MetadataFeed {
 
     private MetadataFeedResponse response() {
         var known = lead.get();
+        var position = metadata.image().history().position();
         var response = new MetadataFeedResponse()
                 .clusterId(clusterId)
+                .historyEra(position.era())
+                .historyIndex(position.index())
                 .leaderId(known.nodeId())
                 .leaderTerm(known.term());
         controllers.get().forEach((id, address) -> response.controllers()

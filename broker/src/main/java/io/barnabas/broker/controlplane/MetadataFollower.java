@@ -16,6 +16,8 @@ import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.SnapshotCodec;
+import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.MetadataException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.message.MetadataFeedResponse;
@@ -60,6 +62,8 @@ public final class MetadataFollower {
     private long snapshotIndex = -1;
     private final List<byte[]> pieces = new ArrayList<>();
     private final Set<String> otherClusters = new HashSet<>();
+    /** The controllers that had an active controller of another history since this node last found one of its own. */
+    private final Set<String> activeInOtherHistory = new HashSet<>();
 
     /**
      * @param peers connections to the controllers. Do not use them for other requests, which would wait behind these
@@ -68,7 +72,8 @@ public final class MetadataFollower {
      * @param thread runs one task at a time
      * @param isNeeded whether this node has to fetch the metadata. It is false while the quorum's leader sends it to
      *     this node
-     * @param onFatal called once if a change cannot be applied. The node can then no longer follow the metadata
+     * @param onFatal called once if a change cannot be applied, or the active controller has another history. The node
+     *     can then no longer follow the metadata
      */
     public MetadataFollower(
             int nodeId,
@@ -127,6 +132,7 @@ public final class MetadataFollower {
                 .clusterId(clusterId)
                 .nodeId(nodeId)
                 .lastIndex(metadata.image().index())
+                .historyEra(metadata.image().history().position().era())
                 .snapshotIndex(snapshotIndex)
                 .snapshotPieces(pieces.size())
                 .leaderTerm(leaderTerm)
@@ -142,6 +148,8 @@ public final class MetadataFollower {
         } else if (response.errorCode() != ErrorCode.NONE.code()) {
             reportOtherCluster(controller, response);
             switchController(controller);
+        } else if (isOfOtherHistory(response)) {
+            leaveOtherHistory(controller, response);
         } else {
             try {
                 apply(response);
@@ -152,6 +160,34 @@ public final class MetadataFollower {
             }
             follow(controller, response);
         }
+    }
+
+    private boolean isOfOtherHistory(MetadataFeedResponse response) {
+        var theirs = new History.Position(response.historyEra(), response.historyIndex());
+        return response.isOtherHistory()
+                || theirs.index() >= 0 && metadata.image().history().contradicts(theirs);
+    }
+
+    /**
+     * One wrong controller must not end the brokers of a healthy cluster. But if only the wrong ones have an active
+     * controller, other brokers may follow it, and this one must not lead or copy partitions beside them.
+     */
+    private void leaveOtherHistory(int controller, MetadataFeedResponse response) {
+        var address = String.valueOf(controllers.apply(controller));
+        var finding = "The metadata of the controller at " + address + " has another history: it does not contain "
+                + metadata.image().history().position() + ", which this node has. The controller was formatted again,"
+                + " restored from a backup, or belongs to a copy of this cluster. No records were deleted. Give the"
+                + " controller its newest volume back, or see \"Lost metadata\" in docs/recovery.md";
+        if (response.leaderId() != NOBODY && !activeInOtherHistory.add(address)) {
+            LOG.error("This node must stop, because no controller of its own history is active. {}", finding);
+            leaderId = NOBODY;
+            onFatal.accept(new MetadataException(finding));
+            return;
+        }
+        if (otherClusters.add(address)) {
+            LOG.error(finding);
+        }
+        switchController(controller);
     }
 
     /**
@@ -171,6 +207,7 @@ public final class MetadataFollower {
         boolean hasMetadata =
                 !response.batches().isEmpty() || !response.pieces().isEmpty();
         if (hasMetadata || response.leaderId() != NOBODY && response.leaderTerm() == leaderTerm) {
+            activeInOtherHistory.clear();
             ask();
         } else {
             switchController(controller);
@@ -179,6 +216,10 @@ public final class MetadataFollower {
 
     /** Tries the next controller at once, and waits a little when all have been tried. */
     private void switchController(int controller) {
+        if (controller < 0) {
+            // One name in controller.quorum.bootstrap.servers may stand for several controllers.
+            peers.tryAnotherAddress(controller, Lane.BULK);
+        }
         if (controller == leaderId) {
             leaderId = NOBODY;
         }

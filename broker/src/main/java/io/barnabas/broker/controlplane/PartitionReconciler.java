@@ -53,7 +53,11 @@ public final class PartitionReconciler {
         if (defaultsChanged) {
             follow(next);
         }
-        change.deletedTopics().forEach(this::remove);
+        for (TopicImage topic : change.deletedTopics()) {
+            topic.partitions().stream()
+                    .filter(this::isHere)
+                    .forEach(partition -> remove(change, topic, partition, "its topic was deleted"));
+        }
         for (TopicImage topic : change.topics()) {
             follow(change, topic);
         }
@@ -65,11 +69,14 @@ public final class PartitionReconciler {
                 .forEach(topic -> reconfigure(topic, after));
     }
 
-    private void remove(TopicImage topic) {
-        for (PartitionImage partition : topic.partitions()) {
-            if (isHere(partition)) {
-                partitions.delete(new TopicPartition(topic.name(), partition.partition()));
-            }
+    /** Only a record of the metadata log deletes records. A replica that is just missing from a snapshot keeps them. */
+    private void remove(MetadataChange change, TopicImage topic, PartitionImage partition, String reason) {
+        var name = new TopicPartition(topic.name(), partition.partition());
+        if (change.isFromRecords()) {
+            partitions.delete(
+                    name, reason + " (metadata offset " + change.after().index() + ")");
+        } else {
+            partitions.putAside(name);
         }
     }
 
@@ -85,7 +92,7 @@ public final class PartitionReconciler {
                         settings.log(),
                         minInsyncReplicas(settings, partition));
             } else if (before != null && isHere(before)) {
-                partitions.delete(new TopicPartition(topic.name(), partition.partition()));
+                remove(change, topic, partition, "it was reassigned to other brokers");
             }
         }
     }

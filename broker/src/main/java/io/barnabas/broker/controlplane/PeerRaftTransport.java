@@ -12,6 +12,7 @@ import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.metadata.image.History.Position;
 import io.barnabas.metadata.quorum.ForeignQuorumException;
 import io.barnabas.metadata.quorum.RaftTransport;
 import io.barnabas.protocol.ErrorCode;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries the messages of the metadata quorum between the controller listeners of the voters. Refuses messages from
- * other clusters and from nodes that are not voters. Any thread.
+ * other clusters, from nodes that are not voters, and from voters with another history. Any thread.
  */
 public final class PeerRaftTransport implements RaftTransport {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRaftTransport.class);
@@ -40,6 +41,7 @@ public final class PeerRaftTransport implements RaftTransport {
     private final int nodeId;
     private final Uuid directoryId;
     private final Set<Integer> voters;
+    private final VoterHistories histories;
     private final Timer timer;
     /** The errors that were already logged. Each is logged only once. */
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
@@ -53,7 +55,14 @@ public final class PeerRaftTransport implements RaftTransport {
      *     know the newest voters yet
      */
     public PeerRaftTransport(
-            Peers peers, String clusterId, int nodeId, Uuid directoryId, Set<Integer> voters, Timer timer) {
+            Peers peers,
+            String clusterId,
+            int nodeId,
+            Uuid directoryId,
+            Set<Integer> voters,
+            VoterHistories histories,
+            Timer timer) {
+        this.histories = histories;
         this.peers = peers;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
@@ -64,7 +73,10 @@ public final class PeerRaftTransport implements RaftTransport {
 
     @Override
     public CompletionStage<byte[]> send(int to, byte[] message, boolean isUrgent, long timeoutMs) {
+        var position = histories.position();
         var request = new RaftMessageRequest()
+                .historyEra(position.era())
+                .historyIndex(position.index())
                 .clusterId(clusterId)
                 .nodeId(nodeId)
                 .directoryId(directoryId)
@@ -80,13 +92,30 @@ public final class PeerRaftTransport implements RaftTransport {
                     late.cancel();
                     if (failure != null) {
                         answer.completeExceptionally(new IOException(failure.getMessage(), failure));
-                    } else if (response.errorCode() != ErrorCode.NONE.code()) {
-                        answer.completeExceptionally(new IOException(refusedBy(to, response)));
+                        return;
+                    }
+                    var refusal = refusalIn(to, response);
+                    if (refusal != null) {
+                        answer.completeExceptionally(new IOException(refusal));
                     } else {
                         answer.complete(response.message());
                     }
                 });
         return answer;
+    }
+
+    /** Returns the reason why a response does not count; null if it does. */
+    private String refusalIn(int other, RaftMessageResponse response) {
+        var objection = response.errorCode() == ErrorCode.INCONSISTENT_CLUSTER_ID.code()
+                ? null
+                : histories.objection(other, new Position(response.historyEra(), response.historyIndex()));
+        if (objection == null) {
+            return response.errorCode() == ErrorCode.NONE.code() ? null : refusedBy(other, response);
+        }
+        if (reported.size() < MAX_REPORTED && reported.add(objection)) {
+            LOG.error("Responses of node {} in the metadata quorum are ignored: {}", other, objection);
+        }
+        return objection;
     }
 
     private String refusedBy(int other, RaftMessageResponse response) {
@@ -109,6 +138,11 @@ public final class PeerRaftTransport implements RaftTransport {
         if (stranger != null) {
             return refused(context, request, stranger);
         }
+        var objection =
+                histories.objection(request.nodeId(), new Position(request.historyEra(), request.historyIndex()));
+        if (objection != null) {
+            return refused(context, request, objection);
+        }
         var quorum = receiver;
         if (quorum == null) {
             return CompletableFuture.completedFuture(refusal(ErrorCode.BROKER_NOT_AVAILABLE));
@@ -118,7 +152,7 @@ public final class PeerRaftTransport implements RaftTransport {
             quorum.receive(
                     request.nodeId(),
                     request.message(),
-                    answer -> response.complete(new RaftMessageResponse().message(answer)));
+                    answer -> response.complete(response().message(answer)));
         } catch (ForeignQuorumException e) {
             return refused(context, request, e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -141,8 +175,13 @@ public final class PeerRaftTransport implements RaftTransport {
                         : ErrorCode.INCONSISTENT_CLUSTER_ID));
     }
 
-    private static RaftMessageResponse refusal(ErrorCode error) {
-        return new RaftMessageResponse().errorCode(error.code()).message(null);
+    private RaftMessageResponse response() {
+        var position = histories.position();
+        return new RaftMessageResponse().historyEra(position.era()).historyIndex(position.index());
+    }
+
+    private RaftMessageResponse refusal(ErrorCode error) {
+        return response().errorCode(error.code()).message(null);
     }
 
     /** Returns the reason why the sender does not belong to this quorum; null if it does. */

@@ -12,6 +12,8 @@ import io.barnabas.metadata.StoredMetadata;
 import io.barnabas.metadata.image.FeaturesImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.metadata.FeatureLevelRecord;
+import io.barnabas.storage.checkpoint.MetadataPosition;
+import io.barnabas.storage.file.RealDisk;
 
 /**
  * Takes over the data of a stopped single-node cluster of Apache Kafka. The partitions stay as they are. The cluster
@@ -81,6 +83,10 @@ public final class Adoption implements Closeable {
             stored.append(image.records());
         }
         requireSame(image);
+        // After an earlier hand-back, the logs have followed Kafka's metadata, with which a new history begins.
+        for (var directory : config.logDirs()) {
+            MetadataPosition.forget(new RealDisk(), directory);
+        }
         folders.lockOutKafka();
     }
 

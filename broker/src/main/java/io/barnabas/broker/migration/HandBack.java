@@ -18,6 +18,7 @@ import io.barnabas.broker.format.Release;
 import io.barnabas.metadata.StoredMetadata;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.FeaturesImage;
+import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.Uuid;
@@ -153,7 +154,8 @@ public final class HandBack implements Closeable {
     private static boolean isPartOfKafka(ApiMessage record) {
         if (record instanceof ConfigRecord config) {
             var table = config.resourceType() == ResourceType.TOPIC.id() ? ConfigTable.TOPIC : ConfigTable.BROKER;
-            return table.find(config.name()).filter(key -> key.own()).isEmpty();
+            return !History.isOwn(record)
+                    && table.find(config.name()).filter(key -> key.own()).isEmpty();
         }
         return !(record instanceof FeatureLevelRecord level) || !level.name().equals(FeaturesImage.KRAFT_VERSION);
     }

@@ -12,6 +12,7 @@ import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.AbandonedRecords;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.Durability;
@@ -370,7 +371,7 @@ public final class Partition {
      */
     public void truncateTo(long offset, Consumer<String> done) {
         worker.assertOwner();
-        cut(() -> log.truncateTo(offset, clock.nowMs()), done);
+        cut(offset, () -> log.truncateTo(offset, clock.nowMs()), done);
     }
 
     /**
@@ -381,19 +382,20 @@ public final class Partition {
      */
     public void restartAt(long offset, Consumer<String> done) {
         worker.assertOwner();
-        cut(() -> log.truncateFullyAndStartAt(offset, clock.nowMs()), done);
+        cut(0, () -> log.truncateFullyAndStartAt(offset, clock.nowMs()), done);
     }
 
     private interface Cut {
         void make() throws StorageException;
     }
 
-    private void cut(Cut cut, Consumer<String> done) {
+    private void cut(long fromOffset, Cut cut, Consumer<String> done) {
         worker.runLast(() -> {
             String refusal = "an unexpected failure";
             try {
                 // This broker may have become the leader at the end of the same drain.
                 if (!leadership.local()) {
+                    AbandonedRecords.keep(log, fromOffset, leadership.epoch());
                     cut.make();
                 }
                 refusal = null;

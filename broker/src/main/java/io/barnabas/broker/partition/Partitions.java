@@ -223,16 +223,19 @@ public final class Partitions {
                 if (online.containsKey(name) || offline.contains(name)) {
                     return;
                 }
-                try {
-                    LOG.warn(
-                            "The log of {} belongs to no topic on this broker. It is kept in a directory whose name ends"
-                                    + " with -stray",
-                            name);
-                    logs.putAsideStray(name);
-                } catch (IOException e) {
-                    LOG.error("Cannot add -stray to the directory name of {}: {}", name, e.getMessage());
-                }
+                putAsideStray(name);
             });
+        }
+    }
+
+    private void putAsideStray(TopicPartition name) {
+        try {
+            LOG.warn(
+                    "The log of {} belongs to no topic on this broker. It is kept in a directory whose name ends with -stray",
+                    name);
+            logs.putAsideStray(name);
+        } catch (IOException e) {
+            LOG.error("Cannot add -stray to the directory name of {}: {}", name, e.getMessage());
         }
     }
 
@@ -273,8 +276,39 @@ public final class Partitions {
         });
     }
 
-    /** Deletes a replica and its log. If it is offline, deletes the copies of its log that are in other directories. */
+    /** Like {@link #delete(TopicPartition, String)}, without a particular reason. */
     public void delete(TopicPartition name) {
+        delete(name, "this broker no longer has a replica of it");
+    }
+
+    /**
+     * Deletes a replica and its log. If it is offline, deletes the copies of its log that are in other directories.
+     *
+     * @param reason for the broker's log
+     */
+    public void delete(TopicPartition name, String reason) {
+        remove(name, () -> {
+            try {
+                logs.log(name)
+                        .ifPresent(log -> LOG.info(
+                                "Deleting the log of {} with {} bytes in {}, because {}",
+                                name,
+                                log.sizeBytes(),
+                                log.directory(),
+                                reason));
+                logs.delete(name);
+            } catch (IOException e) {
+                LOG.error("Cannot delete the log of {}: {}", name, e.getMessage());
+            }
+        });
+    }
+
+    /** Removes a replica, and keeps its log in a directory whose name ends with {@code -stray}. */
+    public void putAside(TopicPartition name) {
+        remove(name, () -> putAsideStray(name));
+    }
+
+    private void remove(TopicPartition name, Runnable removeLog) {
         workers.ownerOf(name).execute(() -> {
             var partition = online.remove(name);
             boolean wasOffline = offline.remove(name);
@@ -282,13 +316,9 @@ public final class Partitions {
             if (partition != null) {
                 lead(partition, Leadership.NONE);
                 replicasOf.computeIfPresent(name.topic(), this::withoutOne);
-            } else if (!wasOffline) {
-                return;
             }
-            try {
-                logs.delete(name);
-            } catch (IOException e) {
-                LOG.error("Cannot delete the log of {}: {}", name, e.getMessage());
+            if (partition != null || wasOffline) {
+                removeLog.run();
             }
         });
     }

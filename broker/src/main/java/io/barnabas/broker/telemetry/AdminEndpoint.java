@@ -2,11 +2,9 @@ package io.barnabas.broker.telemetry;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -15,13 +13,11 @@ import com.sun.net.httpserver.HttpServer;
 
 /**
  * The HTTP endpoint for operators. It serves /metrics, /healthz, /readyz and further pages of text, for GET and HEAD.
- * A slow client occupies a daemon thread until it is disconnected after 10 s. There are up to 32 threads, so that the
- * health checks do not wait for such clients. Further connections are dropped.
+ * A slow client is disconnected after 10 s, or earlier if another client needs its thread ({@link ExchangeThreads}).
  */
 public final class AdminEndpoint implements AutoCloseable {
 
-    private static final int MAX_THREADS = 32;
-    private static final int WAITING_CONNECTIONS = 32;
+    private static final int WAITING_CONNECTIONS = 1_024;
     /** The length to pass to the JDK's server for responses to HEAD. It logs a warning for any other length. */
     private static final int NO_BODY = -1;
 
@@ -31,12 +27,14 @@ public final class AdminEndpoint implements AutoCloseable {
     private static final String BUSY = "Another page is still being created. Try again in a moment.";
 
     private final HttpServer server;
-    private final ExecutorService threads;
+    private final ExchangeThreads threads;
     private final Telemetry telemetry;
     private final Supplier<CheckResult> healthz;
     private final Supplier<CheckResult> readyz;
     private final MetricsPage page;
     private final Pages pages;
+    /** Requests for pages wait for each other. They must leave threads for the health checks. */
+    private final Semaphore pageThreads = new Semaphore(ExchangeThreads.MAX_THREADS / 2);
 
     /**
      * Further pages. Called on the endpoint's threads, one call at a time and not during a scrape. It may block for a
@@ -73,7 +71,7 @@ public final class AdminEndpoint implements AutoCloseable {
 
     private AdminEndpoint(
             HttpServer server,
-            ExecutorService threads,
+            ExchangeThreads threads,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
@@ -88,8 +86,7 @@ public final class AdminEndpoint implements AutoCloseable {
     }
 
     /**
-     * Opens the endpoint. Call it from a daemon thread when the broker serves clients, because it loads some 200
-     * classes.
+     * Opens the endpoint. Call it from a daemon thread that nobody waits for, because it loads some 200 classes.
      *
      * @param port 0 for any free port
      * @param healthz answers /healthz. Called on the endpoint's threads; may block for a few seconds
@@ -112,11 +109,7 @@ public final class AdminEndpoint implements AutoCloseable {
         limit("sun.net.httpserver.nodelay", "true");
         var address = host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
         var server = HttpServer.create(address, WAITING_CONNECTIONS);
-        var threads = new ThreadPoolExecutor(0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-            var thread = new Thread(task, "admin-http");
-            thread.setDaemon(true);
-            return thread;
-        });
+        var threads = new ExchangeThreads();
         var endpoint = new AdminEndpoint(server, threads, telemetry, healthz, readyz, pages);
         server.createContext("/", endpoint::answer);
         server.setExecutor(threads);
@@ -131,17 +124,17 @@ public final class AdminEndpoint implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
-        threads.shutdownNow();
+        threads.close();
     }
 
     private void answer(HttpExchange exchange) throws IOException {
-        var web = pages.web(exchange.getRequestURI().getPath());
+        var web = threads.compute(() -> pages.web(exchange.getRequestURI().getPath()));
         if (web != null) {
             web.handle(exchange);
             return;
         }
         try (exchange) {
-            if (pages.isForeign(exchange)) {
+            if (threads.compute(() -> pages.isForeign(exchange))) {
                 text(
                         exchange,
                         403,
@@ -156,25 +149,38 @@ public final class AdminEndpoint implements AutoCloseable {
             }
             switch (exchange.getRequestURI().getPath()) {
                 case "/metrics" -> metrics(exchange);
-                case "/healthz" -> check(exchange, healthz.get());
-                case "/readyz" -> check(exchange, readyz.get());
+                case "/healthz" -> check(exchange, threads.compute(healthz));
+                case "/readyz" -> check(exchange, threads.compute(readyz));
                 default -> page(exchange);
             }
         }
     }
 
-    private void page(HttpExchange exchange) throws IOException {
-        if (!telemetry.beginCollecting()) {
-            text(exchange, 503, BUSY);
-            return;
+    /** Returns {@code busy} if too many requests for pages wait already. */
+    private <T> T createPage(Supplier<T> creation, T busy) {
+        if (!pageThreads.tryAcquire()) {
+            return busy;
         }
-        Pages.Answer answer;
         try {
-            var uri = exchange.getRequestURI();
-            answer = pages.page(uri.getRawPath(), uri.getRawQuery());
+            return threads.compute(creation);
+        } finally {
+            pageThreads.release();
+        }
+    }
+
+    private Pages.Answer textPage(URI uri) {
+        if (!telemetry.beginCollecting()) {
+            return new Pages.Answer(503, BUSY);
+        }
+        try {
+            return pages.page(uri.getRawPath(), uri.getRawQuery());
         } finally {
             telemetry.endCollecting();
         }
+    }
+
+    private void page(HttpExchange exchange) throws IOException {
+        var answer = createPage(() -> textPage(exchange.getRequestURI()), new Pages.Answer(503, BUSY));
         if (answer == null) {
             text(
                     exchange,
@@ -192,7 +198,7 @@ public final class AdminEndpoint implements AutoCloseable {
             exchange.sendResponseHeaders(200, NO_BODY);
             return;
         }
-        var body = page.text();
+        var body = createPage(page::text, null);
         if (body == null) {
             text(exchange, 503, BUSY);
             return;

@@ -3,6 +3,7 @@ package io.barnabas.broker.telemetry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,7 +43,7 @@ final class MetricsPage {
      * Returns the page in UTF-8; null if another page is still being collected. Only one is collected at a time, so
      * that a thread remains free for the health checks.
      */
-    byte[] text() throws IOException {
+    byte[] text() {
         if (!telemetry.beginCollecting()) {
             return null;
         }
@@ -52,6 +53,8 @@ final class MetricsPage {
                 TextFormat.write004(out, registry.metricFamilySamples());
             }
             return bytes.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } finally {
             telemetry.endCollecting();
         }

@@ -12,6 +12,7 @@ import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -53,6 +54,7 @@ class ActiveControllerChannelTest {
                 return answer;
             },
             new Network(),
+            MetadataImage.EMPTY::history,
             (delayMs, task) -> {
                 tasks.add(task);
                 return () -> tasks.remove(task);

@@ -7,16 +7,24 @@ import io.barnabas.broker.handler.Authorizer;
 import io.barnabas.broker.handler.Connection;
 import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RaftMessageRequest;
+import io.barnabas.storage.runtime.Clock;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class PeerRaftTransportTest {
-    private final PeerRaftTransport transport =
-            new PeerRaftTransport(null, "ours", 1, Uuid.ZERO, Set.of(1, 2, 3), null);
+    private final PeerRaftTransport transport = new PeerRaftTransport(
+            null,
+            "ours",
+            1,
+            Uuid.ZERO,
+            Set.of(1, 2, 3),
+            new VoterHistories(MetadataImage.EMPTY::history, Clock.SYSTEM),
+            null);
     private final RequestContext context = new RequestContext(
             new Connection(1, "CONTROLLER", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL),
             ApiKey.RAFT_MESSAGE,

@@ -119,6 +119,7 @@ final class SimulatedNode {
                 () -> lead.nodeId(),
                 new LocalControllerChannel(handlers, () -> metadata.image().index()),
                 process.connectToControllers(),
+                () -> metadata.image().history(),
                 process.timer(),
                 events);
     }
@@ -144,6 +145,7 @@ final class SimulatedNode {
                 (context, request) -> CompletableFuture.failedFuture(
                         new ApiException(ErrorCode.NOT_CONTROLLER, "This node is not a controller.")),
                 process.connectToControllers(),
+                () -> metadata.image().history(),
                 process.timer(),
                 process.clock());
     }

@@ -253,7 +253,7 @@ final class SimulatedProcess implements BrokerEnvironment {
     }
 
     @Override
-    public Peers connectTo(IntFunction<HostPort> addresses) {
+    public Peers connectTo(String clusterId, IntFunction<HostPort> addresses) {
         return new SimulatedPeers(network, this, broker -> addresses.apply(broker) != null, SimulatedProcess::listener);
     }
 

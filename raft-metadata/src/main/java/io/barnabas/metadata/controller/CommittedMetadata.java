@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataException;
 import io.barnabas.metadata.image.MetadataImage;
 
 /**
@@ -52,10 +53,17 @@ public final class CommittedMetadata {
     /**
      * Replaces all metadata by a snapshot and passes the difference to the listeners. Does nothing if the snapshot is
      * not newer.
+     *
+     * @throws MetadataException if the snapshot has another history
      */
     public synchronized void replace(MetadataImage next) {
         if (next.index() <= image.index()) {
             return;
+        }
+        if (!next.history().contains(image.history().position())) {
+            throw new MetadataException("A controller has sent metadata with another history: it does not contain "
+                    + image.history().position() + ", which this node has. No records were deleted. See \"Lost"
+                    + " metadata\" in docs/recovery.md.");
         }
         recent.restart(next.index());
         publish(MetadataChange.between(image, next));

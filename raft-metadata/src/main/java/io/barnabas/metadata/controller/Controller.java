@@ -1,5 +1,6 @@
 package io.barnabas.metadata.controller;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,6 +11,8 @@ import java.util.function.Supplier;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.AbandonHistoryRequest;
+import io.barnabas.protocol.message.AbandonHistoryResponse;
 import io.barnabas.protocol.message.AllocateProducerIdsRequest;
 import io.barnabas.protocol.message.AllocateProducerIdsResponse;
 import io.barnabas.protocol.message.AlterConfigsRequest;
@@ -44,6 +47,7 @@ import io.barnabas.protocol.message.UnregisterControllerRequest;
 import io.barnabas.protocol.message.UnregisterControllerResponse;
 import io.barnabas.protocol.message.UpdateFeaturesRequest;
 import io.barnabas.protocol.message.UpdateFeaturesResponse;
+import io.barnabas.protocol.wire.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +71,7 @@ public final class Controller implements AutoCloseable {
     private final CommittedMetadata committed;
     private final Proposals proposals;
     private final LongSupplier clockMs;
+    private final Supplier<Uuid> ids;
 
     private final TopicsDecider topics;
     private final PartitionsDecider partitions;
@@ -89,6 +94,8 @@ public final class Controller implements AutoCloseable {
     private boolean running = true;
     /** The term in which this node leads; NO_TERM while it does not lead. */
     private long term = NO_TERM;
+    /** Names the changes of this term in the history of the metadata. */
+    private Uuid era;
 
     private final UncommittedDecisions uncommitted;
     private long nextFencingMs;
@@ -113,7 +120,7 @@ public final class Controller implements AutoCloseable {
 
     /**
      * @param clockMs monotonic time in ms
-     * @param ids creates the ids of new topics
+     * @param ids creates the ids of new topics and eras
      */
     public Controller(
             ControllerConfig config,
@@ -126,6 +133,7 @@ public final class Controller implements AutoCloseable {
         this.committed = committed;
         this.proposals = proposals;
         this.clockMs = clockMs;
+        this.ids = ids;
         var effective = new EffectiveConfigs(config.rules(), config.nodeId());
         var replicaIndex = new ReplicaIndex();
         uncommitted = new UncommittedDecisions(replicaIndex);
@@ -223,6 +231,10 @@ public final class Controller implements AutoCloseable {
 
     public CompletionStage<FullLogDirsResponse> fullLogDirs(FullLogDirsRequest request) {
         return call(now -> fullDisks.report(now, request));
+    }
+
+    public CompletionStage<AbandonHistoryResponse> abandonHistory(AbandonHistoryRequest request) {
+        return call(now -> HistoryDecider.abandon(now, request));
     }
 
     public CompletionStage<UnregisterBrokerResponse> unregisterBroker(UnregisterBrokerRequest request) {
@@ -350,6 +362,7 @@ public final class Controller implements AutoCloseable {
     private void begin(long newTerm) {
         forget("this node was elected again");
         term = newTerm;
+        era = ids.get();
         probeMs = NEVER;
         var image = committed.image();
         uncommitted.begin(image);
@@ -443,12 +456,23 @@ public final class Controller implements AutoCloseable {
 
     private void send(UncommittedDecisions.Batch batch) {
         proposals
-                .propose(RecordBatchCodec.encode(batch.records()), term)
+                .propose(RecordBatchCodec.encode(inOwnEra(batch.records())), term)
                 .whenComplete((index, failure) -> queue.addTask(() -> {
                     if (uncommitted.isInFlight(batch)) {
                         outcome(index, failure);
                     }
                 }));
+    }
+
+    /** The first batch of a term that is committed begins its era. A term without changes needs none. */
+    private List<ApiMessage> inOwnEra(List<ApiMessage> records) {
+        var history = committed.image().history();
+        if (history.position().era().equals(era.toString())) {
+            return records;
+        }
+        var all = new ArrayList<ApiMessage>(history.begin(era));
+        all.addAll(records);
+        return all;
     }
 
     private void outcome(Long index, Throwable failure) {

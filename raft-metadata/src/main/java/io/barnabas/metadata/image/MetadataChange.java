@@ -34,6 +34,7 @@ public final class MetadataChange {
 
     private final MetadataImage before;
     private final MetadataImage after;
+    private final boolean isFromRecords;
     /**
      * The topics that records created, changed or deleted, by id, with the numbers of the partitions that were created or
      * changed. {@link #ANY} stands for partitions that have to be compared.
@@ -43,7 +44,8 @@ public final class MetadataChange {
     private final Set<Integer> brokerIds = new HashSet<>();
     private final Map<ResourceType, Set<String>> configs = new EnumMap<>(ResourceType.class);
 
-    private MetadataChange(MetadataImage before, MetadataImage after) {
+    private MetadataChange(MetadataImage before, MetadataImage after, boolean isFromRecords) {
+        this.isFromRecords = isFromRecords;
         this.before = before;
         this.after = after;
     }
@@ -55,14 +57,14 @@ public final class MetadataChange {
      * @throws MetadataException if a record contradicts the image, or has a type that cannot be kept
      */
     public static MetadataChange of(MetadataImage before, List<? extends ApiMessage> records, long index) {
-        var change = new MetadataChange(before, before.applyAll(records).at(index));
+        var change = new MetadataChange(before, before.applyAll(records).at(index), true);
         records.forEach(change::note);
         return change.withoutEqual();
     }
 
     /** The change between any two images. Compares all topics, brokers and configs. */
     public static MetadataChange between(MetadataImage before, MetadataImage after) {
-        var change = new MetadataChange(before, after);
+        var change = new MetadataChange(before, after, false);
         change.noteAllTopics();
         for (var image : List.of(before, after)) {
             image.cluster().brokers().forEach(broker -> change.brokerIds.add(broker.id()));
@@ -150,6 +152,11 @@ public final class MetadataChange {
 
     private void noteConfig(ResourceType type, String name) {
         configs.computeIfAbsent(type, first -> new HashSet<>()).add(name);
+    }
+
+    /** Whether records state this change. Otherwise it is the difference to a snapshot, which does not say why. */
+    public boolean isFromRecords() {
+        return isFromRecords;
     }
 
     public MetadataImage before() {

@@ -92,6 +92,10 @@ public final class MetadataImage {
         return carried;
     }
 
+    public History history() {
+        return new History(configs, index);
+    }
+
     /** Returns the same metadata with another index. */
     public MetadataImage at(long newIndex) {
         return new MetadataImage(newIndex, topics, cluster, configs, features, producerIds, carried);

@@ -59,7 +59,7 @@ public record PartitionImage(
                 record.partitionEpoch());
     }
 
-    PartitionRecord toRecord(Uuid topicId) {
+    public PartitionRecord toRecord(Uuid topicId) {
         var record = new PartitionRecord()
                 .topicId(topicId)
                 .partitionId(partition)

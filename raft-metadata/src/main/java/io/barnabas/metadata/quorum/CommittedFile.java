@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the last committed index when this node stops and when the voters have changed, as a number in the file {@code
+ * Stores the last committed index when this node stops, and in a quorum of several also shortly after each change, as a number in the file {@code
  * committed}. At the next start, a log that ends before that index has lost entries. The log itself would not show this.
  */
 final class CommittedFile {

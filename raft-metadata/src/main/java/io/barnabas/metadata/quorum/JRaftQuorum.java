@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
@@ -54,6 +55,7 @@ public final class JRaftQuorum implements Quorum {
     private static final String SNAPSHOT_DIRECTORY = "snapshot";
     private static final byte[] NO_CONTEXT = {};
     private static final long NO_TIMEOUT = -1;
+    private static final long SAVE_PAUSE_MS = 200;
     private static final int APPEND_THREADS = 2;
     private static final int APPENDS_WAITING = 4_096;
 
@@ -75,10 +77,11 @@ public final class JRaftQuorum implements Quorum {
     private final EarlyElection early;
     private final Semaphore room = new Semaphore(MAX_IN_FLIGHT);
     private final Set<CompletableFuture<Long>> underWay = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isSaveDue = new AtomicBoolean();
     /** start() sets the fields below; it is called before all other methods. */
     private FileChannel lockFile;
 
-    private long knownCommitted;
+    private volatile long knownCommitted;
     private FixedThreadsExecutorGroup appendThreads;
     private RaftMessageServer server;
     private LogFold fold;
@@ -160,13 +163,21 @@ public final class JRaftQuorum implements Quorum {
                     listener,
                     new SnapshotSchedule(
                             config.snapshotAfterBytes(), config.snapshotIntervalMs(), this::snapshotIfThereIsSpace),
-                    this::saveCommittedIndex);
+                    this::saveCommittedIndex,
+                    this::saveCommittedIndexSoon);
             boolean isNew = !isKeptIn(config.directory());
             if (!(isNew && config.isAlone())) {
                 self.load(isNew);
                 fold.leadership().thenRun(self::caughtUp);
             }
-            server = new RaftMessageServer(self, early, storage.vote()::term);
+            server = new RaftMessageServer(
+                    self,
+                    early,
+                    storage.vote()::term,
+                    new CommittedEntries(
+                            storage.log(),
+                            () -> Math.max(knownCommitted, fold.committedIndex()),
+                            storage.vote()::term));
             storage.vote().load();
             storage.log().open();
             requireCommittedEntries();
@@ -177,7 +188,8 @@ public final class JRaftQuorum implements Quorum {
             fold.beginWith(firstVoters);
             if (areVotersFixed) {
                 compareVoters();
-            } else if (!firstVoters.equals(List.of(config.nodeId()))) {
+            }
+            if (!firstVoters.equals(List.of(config.nodeId()))) {
                 restoreCommittedEntries();
             }
             if (transport != null) {
@@ -265,7 +277,8 @@ public final class JRaftQuorum implements Quorum {
 
     /**
      * Passes the entries to the listener that were committed before the last stop. The addresses of added voters are in
-     * these entries, and without them the voters could not elect a leader after all have stopped.
+     * these entries, and without them the voters could not elect a leader after all have stopped. So is the history by
+     * which this node tells the other voters from those that were formatted again.
      */
     private void restoreCommittedEntries() throws IOException {
         long last = committed.read();
@@ -288,6 +301,27 @@ public final class JRaftQuorum implements Quorum {
         if (index > knownCommitted) {
             knownCommitted = index;
             committed.write(knownCommitted);
+        }
+    }
+
+    /** After a crash, a voter must know roughly what it has committed, or other voters could overwrite it unnoticed. */
+    private void saveCommittedIndexSoon() {
+        if (transport != null && isSaveDue.compareAndSet(false, true)) {
+            var saver = new Thread(this::saveCommittedIndexAfterPause, "metadata-committed");
+            saver.setDaemon(true);
+            saver.start();
+        }
+    }
+
+    private synchronized void saveCommittedIndexAfterPause() {
+        try {
+            wait(SAVE_PAUSE_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        isSaveDue.set(false);
+        if (!closed) {
+            saveCommittedIndex();
         }
     }
 
@@ -579,6 +613,9 @@ public final class JRaftQuorum implements Quorum {
         }
         storage.log().shutdown();
         saveCommittedIndex();
+        synchronized (this) {
+            notifyAll();
+        }
         appendThreads.shutdownGracefully();
     }
 

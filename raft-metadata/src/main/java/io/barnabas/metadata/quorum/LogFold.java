@@ -36,6 +36,7 @@ final class LogFold implements StateMachine {
     private final Object calls = new Object();
 
     private final Runnable onNewVoters;
+    private final Runnable onBatches;
     /** The last entry that the listener has, from a batch or a snapshot. Guarded by {@link #calls}. */
     private long passedIndex;
 
@@ -45,8 +46,12 @@ final class LogFold implements StateMachine {
     private boolean ended;
     private volatile Throwable failure;
 
-    /** @param onNewVoters called on the apply thread after a change of the voters was committed */
-    LogFold(QuorumListener listener, SnapshotSchedule schedule, Runnable onNewVoters) {
+    /**
+     * @param onNewVoters called on the apply thread after a change of the voters was committed
+     * @param onBatches called on the apply thread after batches were committed
+     */
+    LogFold(QuorumListener listener, SnapshotSchedule schedule, Runnable onNewVoters, Runnable onBatches) {
+        this.onBatches = onBatches;
         this.listener = listener;
         this.schedule = schedule;
         this.onNewVoters = onNewVoters;
@@ -174,6 +179,7 @@ final class LogFold implements StateMachine {
             schedule.applied(batch.length);
             entries.next();
         }
+        onBatches.run();
     }
 
     @Override

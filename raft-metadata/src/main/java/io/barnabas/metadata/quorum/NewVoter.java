@@ -52,6 +52,10 @@ final class NewVoter {
      * @param isOfNewVoter whether the sender is catching up, too
      */
     boolean refuses(RequestVoteRequest request, boolean isOfNewVoter) {
+        if (isCatchingUp && !isOfNewVoter && Files.notExists(file)) {
+            LOG.warn("{} was deleted, so this node votes again. Metadata that only lost nodes had is gone", file);
+            isCatchingUp = false;
+        }
         if (isCatchingUp == isOfNewVoter) {
             return false;
         }
@@ -60,7 +64,7 @@ final class NewVoter {
             LOG.warn(
                     "This node started without metadata and does not vote for {} until it has caught up with an active"
                             + " controller. If no controller can become active because another node is lost for good, delete"
-                            + " {} and restart this node. Metadata that only the lost node had is then gone",
+                            + " {} while this node runs. Metadata that only the lost node had is then gone",
                     request.getServerId(),
                     file);
         }

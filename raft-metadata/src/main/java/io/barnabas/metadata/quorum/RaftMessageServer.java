@@ -45,11 +45,13 @@ final class RaftMessageServer {
     private final NewVoter self;
     private final EarlyElection early;
     private final LongSupplier term;
+    private final CommittedEntries committed;
     private volatile boolean closed;
 
     /** @param term this node's current term */
-    RaftMessageServer(NewVoter self, EarlyElection early, LongSupplier term) {
+    RaftMessageServer(NewVoter self, EarlyElection early, LongSupplier term, CommittedEntries committed) {
         this.early = early;
+        this.committed = committed;
         this.self = self;
         this.term = term;
         register(new RequestVoteRequestProcessor(votes));
@@ -87,6 +89,9 @@ final class RaftMessageServer {
         if (message instanceof RequestVoteRequest vote && self.refuses(vote, RaftMessages.isOfNewVoter(request))) {
             reply.accept(RaftMessages.encode(vote(false)));
             return;
+        }
+        if (message instanceof AppendEntriesRequest append) {
+            committed.protectFrom(append);
         }
         var link = links.computeIfAbsent(fromNodeId, Link::new);
         var call = new Call(link, reply);

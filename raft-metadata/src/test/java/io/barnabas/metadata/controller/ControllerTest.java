@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
@@ -223,7 +224,11 @@ class ControllerTest {
         assertEquals(ErrorCode.NOT_CONTROLLER, failure(controller.createTopics(topics("c"))));
 
         var barrier = log.next();
-        assertEquals(1, RecordBatchCodec.decode(barrier.batch()).size());
+        assertEquals(
+                1,
+                RecordBatchCodec.decode(barrier.batch()).stream()
+                        .filter(record -> !History.isOwn(record))
+                        .count());
         log.fail(barrier);
         var secondBarrier = log.next();
         log.commitLost();
@@ -387,7 +392,8 @@ class ControllerTest {
         for (int left = 25_000; left > 0; left -= 10_000) {
             assertFalse(leaving.toCompletableFuture().isDone());
             var proposal = log.next();
-            assertTrue(RecordBatchCodec.decode(proposal.batch()).size() <= 10_000);
+            var records = RecordBatchCodec.decode(proposal.batch());
+            assertTrue(records.stream().filter(record -> !History.isOwn(record)).count() <= 10_000);
             log.commit(proposal);
             assertEquals(Math.max(0, left - 10_000), controller.image().topics().ledBy(1));
             // The registration changes last. If the controller failed before, the next one would move the remaining
@@ -397,6 +403,31 @@ class ControllerTest {
         assertFalse(get(leaving).shouldShutDown());
         assertTrue(log.isIdle());
         assertEquals(25_000, controller.image().topics().ledBy(2));
+    }
+
+    @Test
+    void eachTermWithChangesHasOneEraEvenIfItsFirstProposalFails() throws Exception {
+        committed.replace(Deciders.cluster(1));
+        var before = controller.image().history().position();
+        controller.leaderStarted(3);
+        controller.createTopics(topics("a"));
+        controller.runWaiting();
+        log.fail(log.next());
+        controller.runWaiting();
+        aheadMs.addAndGet(1_000);
+        controller.runWaiting();
+        log.commitLost();
+        log.commit(log.next());
+        var first = controller.image().history().position();
+        log.commitAtOnce();
+        controller.start();
+        controller.leaderStarted(4);
+        get(controller.createTopics(topics("b")));
+        get(controller.createTopics(topics("c")));
+
+        var history = controller.image().history();
+        assertEquals(2, controller.image().records().filter(History::isOwn).count());
+        assertTrue(history.contains(before) && history.contains(first));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.barnabas.protocol.Uuid;
+import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.file.DescriptorShortage;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.FileFailure;
@@ -33,6 +34,10 @@ public final class LogDirectory {
     private final AtomicInteger partitions = new AtomicInteger();
     private final Reserve reserve = new Reserve(this);
     private final FlushTimes flushTimes;
+    private final Object marker = new Object();
+    /** Guarded by {@link #marker}. */
+    private boolean isWrittenTo;
+
     private volatile Uuid id;
     private volatile boolean cordoned;
     private volatile boolean hasUnsavedDeletions;
@@ -104,6 +109,19 @@ public final class LogDirectory {
 
     public void unsavedDeletions(boolean exist) {
         hasUnsavedDeletions = exist;
+    }
+
+    /**
+     * Removes the marker of the clean shutdown, durably. Must be called before the first write that a crash could leave
+     * unfinished. Until then, a start that fails or is killed leaves the directory as clean as it was.
+     */
+    public void beginWriting() throws IOException {
+        synchronized (marker) {
+            if (!isWrittenTo) {
+                CleanShutdown.consume(disk(), path);
+                isWrittenTo = true;
+            }
+        }
     }
 
     /** The space that is kept free here. */

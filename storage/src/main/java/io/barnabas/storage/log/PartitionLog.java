@@ -87,7 +87,7 @@ public final class PartitionLog {
             LongConsumer scannedBytes)
             throws IOException {
         var loader = new LogLoader(
-                context.directory().files(),
+                context.directory(),
                 context.path(),
                 config.indexIntervalBytes(),
                 () -> cleanedOffset != NEVER_CLEANED

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
+import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.OpenFiles;
 import io.barnabas.storage.index.OffsetIndex;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class LogLoader {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoader.class);
 
+    private final LogDirectory logDirectory;
     private final OpenFiles files;
     private final Path directory;
     private final int indexIntervalBytes;
@@ -51,7 +53,7 @@ public final class LogLoader {
      *     loads
      */
     public LogLoader(
-            OpenFiles files,
+            LogDirectory logDirectory,
             Path directory,
             int indexIntervalBytes,
             BooleanSupplier compacted,
@@ -60,7 +62,8 @@ public final class LogLoader {
             boolean cleanShutdown,
             long nowMs,
             LongConsumer scannedBytes) {
-        this.files = files;
+        this.logDirectory = logDirectory;
+        this.files = logDirectory.files();
         this.directory = directory;
         this.indexIntervalBytes = indexIntervalBytes;
         this.compacted = compacted;
@@ -156,6 +159,7 @@ public final class LogLoader {
                 refuseOldFormat(segment);
             }
             if (segment == null) {
+                logDirectory.beginWriting();
                 var recovered = recovery.recover(base, nowMs);
                 segment = recovered.segment();
                 (trusted ? reindexed : rebuilt).add(base);
@@ -296,6 +300,7 @@ public final class LogLoader {
                     || !PreallocatedIndex.is(files.disk(), path, files.disk().sizeBytes(path), entrySizeBytes)) {
                 return false;
             }
+            logDirectory.beginWriting();
             PreallocatedIndex.trim(files.disk(), path, entrySizeBytes);
             return true;
         } catch (FileSystemException e) {

@@ -114,7 +114,7 @@ final class DirectoryLoad {
                     .map(Found::partition)
                     .toList();
             brokerEpoch = recordedEpoch();
-            boolean marked = CleanShutdown.consume(directory.disk(), directory.path());
+            boolean marked = directory.disk().exists(directory.path().resolve(CleanShutdown.FILE));
             if (!found.isEmpty()) {
                 LOG.atLevel(marked ? Level.DEBUG : Level.INFO)
                         .log(

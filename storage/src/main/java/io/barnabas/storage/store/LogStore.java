@@ -101,6 +101,16 @@ public final class LogStore implements AutoCloseable {
      * @throws LogDirectoryException if the directories cannot be used as configured
      */
     public static LogStore open(LogStoreConfig config, Disk disk, Clock clock) {
+        var store = load(config, disk, clock);
+        store.beginWriting();
+        return store;
+    }
+
+    /**
+     * Like {@link #open}, but directories that were shut down cleanly stay marked as such until {@link #beginWriting}.
+     * Nobody may change a log before that.
+     */
+    public static LogStore load(LogStoreConfig config, Disk disk, Clock clock) {
         var store = new LogStore(config, disk, clock);
         try {
             new StoreLoad(store, config, store.deletes, clock).run();
@@ -108,6 +118,18 @@ public final class LogStore implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             store.abandon();
             throw e;
+        }
+    }
+
+    /** Removes the markers of the clean shutdown, so that the next start recovers the logs after a crash. */
+    public void beginWriting() {
+        for (var directory : online()) {
+            try {
+                directory.beginWriting();
+            } catch (IOException e) {
+                directory.fail("Cannot remove the marker of the clean shutdown", e);
+                lastBrokerEpoch = CleanShutdown.UNKNOWN_EPOCH;
+            }
         }
     }
 
@@ -566,7 +588,9 @@ public final class LogStore implements AutoCloseable {
      */
     @Override
     public void close() {
-        new StoreClose(this, config, brokerEpoch, clock).run();
+        beginWriting();
+        // A broker that has not registered has lost nothing since the registration that the controller knows.
+        new StoreClose(this, config, brokerEpoch >= 0 ? brokerEpoch : lastBrokerEpoch, clock).run();
         LogDirectories.release(opened);
     }
 

@@ -46,6 +46,10 @@ final class StoreLoad {
             loads.forEach(DirectoryLoad::abandon);
             throw e;
         }
+        if (!loads.stream().allMatch(DirectoryLoad::isClean)) {
+            // The journal of one directory may have records for the logs in another.
+            store.beginWriting();
+        }
         var epochs =
                 loads.stream().mapToLong(DirectoryLoad::brokerEpoch).distinct().toArray();
         if (epochs.length == 1 && store.offline().isEmpty()) {

@@ -3,8 +3,10 @@ package io.barnabas.broker.handler.controller;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.ControllerChannel;
 import io.barnabas.broker.handler.Access;
@@ -16,6 +18,7 @@ import io.barnabas.broker.handler.Operation;
 import io.barnabas.broker.handler.Ordering;
 import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.metadata.controller.ControllerException;
+import io.barnabas.metadata.image.History;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -31,10 +34,15 @@ import io.barnabas.protocol.wire.WireWriter;
  */
 public final class ForwardToControllerHandler implements Handler<ForwardToControllerRequest> {
     private final ControllerChannel controller;
+    private final Supplier<History> history;
 
-    /** @param controller the controller of this node, active or not */
-    public ForwardToControllerHandler(ControllerChannel controller) {
+    /**
+     * @param controller the controller of this node, active or not
+     * @param history of the committed metadata of this node
+     */
+    public ForwardToControllerHandler(ControllerChannel controller, Supplier<History> history) {
         this.controller = controller;
+        this.history = history;
     }
 
     @Override
@@ -50,6 +58,15 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
     @Override
     public CompletionStage<ForwardToControllerResponse> handle(
             RequestContext context, ForwardToControllerRequest envelope) {
+        // An active controller has everything that any node of its own history has.
+        var ofBroker = new History.Position(envelope.historyEra(), envelope.historyIndex());
+        if (ofBroker.index() > 0 && !history.get().contains(ofBroker)) {
+            return CompletableFuture.completedFuture(
+                    refusal(
+                            new ApiException(
+                                    ErrorCode.NOT_CONTROLLER,
+                                    "The active controller lacks metadata that this node has. If this lasts, see \"Lost metadata\" in docs/recovery.md.")));
+        }
         var api = ApiKey.of(envelope.requestApiKey())
                 .orElseThrow(() ->
                         new ApiException(ErrorCode.UNSUPPORTED_VERSION, "There is no API " + envelope.requestApiKey()));

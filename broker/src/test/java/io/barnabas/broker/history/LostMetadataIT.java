@@ -1,0 +1,231 @@
+package io.barnabas.broker.history;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
+
+import io.barnabas.broker.BrokerStartException;
+import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.storage.checkpoint.CleanShutdown;
+import io.barnabas.storage.checkpoint.MetadataPosition;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static io.barnabas.broker.history.Nodes.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Brokers keep their records when their only controller comes back empty or from a backup (docs/recovery.md). */
+@Timeout(300)
+class LostMetadataIT {
+    private static final int CONTROLLER = 1;
+    private static final int BROKER = 2;
+    private static final int OTHER = 3;
+
+    private final CapturedLog log = CapturedLog.of("io.barnabas");
+    private final Nodes nodes;
+
+    private enum Volume {
+        EMPTY,
+        BACKUP
+    }
+
+    LostMetadataIT(@TempDir Path home) throws Exception {
+        nodes = new Nodes(home, Map.of(CONTROLLER, "controller", BROKER, "broker", OTHER, "broker"));
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+        log.close();
+    }
+
+    /** The backup of the controller has the topic "old", but not "new". */
+    private void writeBeforeAndAfterBackup() throws Exception {
+        nodes.start(CONTROLLER, BROKER);
+        nodes.create("old", BROKER);
+        backUpController();
+        nodes.create("new", BROKER);
+        nodes.write(BROKER, "old", "a", "b");
+        nodes.write(BROKER, "new", "c");
+    }
+
+    private void backUpController() throws Exception {
+        nodes.stop(CONTROLLER);
+        nodes.save(CONTROLLER, "backup");
+        nodes.start(CONTROLLER);
+    }
+
+    private void replaceController(Volume volume) throws Exception {
+        nodes.stop(CONTROLLER);
+        nodes.save(CONTROLLER, "newest");
+        if (volume == Volume.EMPTY) {
+            nodes.empty(CONTROLLER);
+        } else {
+            nodes.restore(CONTROLLER, "backup");
+        }
+        nodes.start(CONTROLLER);
+    }
+
+    private void assertWholeWithNewestVolume() throws Exception {
+        assertEquals(List.of("new-0"), nodes.directories(BROKER, "new"));
+        nodes.stop(CONTROLLER);
+        nodes.restore(CONTROLLER, "newest");
+        nodes.start(CONTROLLER, BROKER);
+        assertEquals(List.of("a", "b"), nodes.read(BROKER, "old", 2));
+        assertEquals(List.of("c"), nodes.read(BROKER, "new", 1));
+    }
+
+    private String refusalOf(int broker) {
+        var failure = assertThrows(ExecutionException.class, () -> nodes.start(broker));
+        var message =
+                assertInstanceOf(BrokerStartException.class, failure.getCause()).getMessage();
+        assertTrue(message.contains("has another history"), message);
+        return message;
+    }
+
+    /** The value that the broker's error message suggests. */
+    private String historyOf(int broker) {
+        var found = Pattern.compile(HistoryCheck.ABANDON + "=([\\w-]+)").matcher(refusalOf(broker));
+        assertTrue(found.find());
+        return found.group(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Volume.class)
+    void aRunningBrokerStops(Volume volume) throws Exception {
+        writeBeforeAndAfterBackup();
+        replaceController(volume);
+
+        await("the broker to give up", () -> nodes.hasGivenUp(BROKER));
+        assertFalse(log.lines("no controller of its own history is active").isEmpty());
+        nodes.stop(BROKER);
+        assertEquals(1, log.lines("Broker 2 registered").size(), "it does not register with the wrong controller");
+        assertWholeWithNewestVolume();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Volume.class)
+    void aStoppedBrokerDoesNotStartEvenIfTheOtherHistoryIsLonger(Volume volume) throws Exception {
+        writeBeforeAndAfterBackup();
+        nodes.stop(BROKER);
+        var marker = nodes.volume(BROKER).resolve(CleanShutdown.FILE);
+        var cleanShutdown = Files.readString(marker);
+        replaceController(volume);
+        nodes.start(OTHER);
+        for (int i = 0; i < 20; i++) {
+            nodes.create(i == 0 ? "new" : "more" + i, OTHER);
+        }
+        nodes.stop(OTHER);
+
+        refusalOf(BROKER);
+        assertEquals(cleanShutdown, Files.readString(marker));
+        assertWholeWithNewestVolume();
+    }
+
+    @Test
+    void logsOfAnEarlierReleaseShowAnEmptyController() throws Exception {
+        writeBeforeAndAfterBackup();
+        nodes.stop(BROKER);
+        Files.delete(nodes.volume(BROKER).resolve(MetadataPosition.FILE));
+        replaceController(Volume.EMPTY);
+
+        assertTrue(refusalOf(BROKER).contains("knows neither these nor this broker"));
+        assertWholeWithNewestVolume();
+    }
+
+    @Test
+    void theSettingAcceptsOneBackup() throws Exception {
+        writeBeforeAndAfterBackup();
+        nodes.stop(BROKER);
+        replaceController(Volume.BACKUP);
+        nodes.set(HistoryCheck.ABANDON, historyOf(BROKER));
+        nodes.start(BROKER);
+
+        // With the id of the earlier producer, this record would count as a duplicate of "a".
+        nodes.write(BROKER, "old", "d");
+        assertEquals(List.of("a", "b", "d"), nodes.read(BROKER, "old", 3));
+        await(
+                "the unknown topic to be put aside",
+                () -> nodes.directories(BROKER, "new").get(0).endsWith("-stray"));
+        assertTrue(strayRecords(BROKER, "new").contains("c"));
+
+        nodes.stop(BROKER);
+        replaceController(Volume.BACKUP);
+        refusalOf(BROKER);
+    }
+
+    @Test
+    @Tag("slow")
+    void recordsThatAnOutdatedLeaderLacksAreKept() throws Exception {
+        nodes.start(CONTROLLER, BROKER, OTHER);
+        nodes.create("orders", BROKER, OTHER);
+        nodes.write(BROKER, "orders", "first");
+        backUpController();
+        nodes.stop(BROKER);
+        nodes.write(OTHER, "orders", "only on the other broker");
+        nodes.stop(OTHER);
+        // In the backup both replicas are in sync, and the outdated one leads.
+        replaceController(Volume.BACKUP);
+        nodes.set(HistoryCheck.ABANDON, historyOf(BROKER) + "," + historyOf(OTHER));
+        nodes.start(BROKER);
+        try (var admin = nodes.admin(BROKER)) {
+            var orders = new TopicPartition("orders", 0);
+            await("the outdated replica to lead", () -> {
+                admin.electLeaders(ElectionType.UNCLEAN, Set.of(orders))
+                        .partitions()
+                        .get();
+                var leader = admin.describeTopics(List.of("orders"))
+                        .allTopicNames()
+                        .get()
+                        .get("orders")
+                        .partitions()
+                        .get(0)
+                        .leader();
+                return leader != null && leader.id() == BROKER;
+            });
+        }
+        nodes.write(BROKER, "orders", "second");
+        nodes.start(OTHER);
+
+        await("the copy", () -> !log.lines("lacks the records from offset 1 to 1")
+                .isEmpty());
+        assertTrue(strayRecords(OTHER, "orders").contains("only on the other broker"));
+        assertEquals(List.of("first", "second"), nodes.read(OTHER, "orders", 2));
+    }
+
+    @Test
+    void aDeletionIsLoggedWithItsReason() throws Exception {
+        nodes.start(CONTROLLER, BROKER);
+        nodes.create("gone", BROKER);
+        try (var admin = nodes.admin(BROKER)) {
+            admin.deleteTopics(List.of("gone")).all().get();
+        }
+        await("the line", () -> !log.lines("Deleting the log of gone-0").isEmpty());
+        assertTrue(log.lines("Deleting the log of gone-0").get(0).contains("because its topic was deleted"));
+    }
+
+    private String strayRecords(int broker, String topic) throws Exception {
+        var stray = nodes.directories(broker, topic).stream()
+                .filter(name -> name.endsWith("-stray"))
+                .findFirst()
+                .orElseThrow();
+        return Files.readString(
+                nodes.volume(broker).resolve(stray).resolve("00000000000000000000.log"), StandardCharsets.ISO_8859_1);
+    }
+}

@@ -1,0 +1,105 @@
+package io.barnabas.broker.history;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.controlplane.MetadataFolders;
+import io.barnabas.broker.testing.CapturedLog;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.barnabas.broker.history.Nodes.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Two of three voters lose their volumes. The third keeps the metadata, and gives it to them (docs/recovery.md). */
+@Tag("slow")
+@Timeout(300)
+class LostVotersIT {
+    private static final String BOTH = "broker,controller";
+    private static final int SURVIVOR = 3;
+
+    private final CapturedLog log = CapturedLog.of("io.barnabas");
+    private final Nodes nodes;
+
+    LostVotersIT(@TempDir Path home) throws Exception {
+        nodes = new Nodes(home, Map.of(1, BOTH, 2, BOTH, SURVIVOR, BOTH));
+        nodes.set("controller.quorum.fetch.timeout.ms", "1000");
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+        log.close();
+    }
+
+    private void writeToSurvivor() throws Exception {
+        nodes.create("orders", SURVIVOR);
+        nodes.write(SURVIVOR, "orders", "kept");
+    }
+
+    /** The steps of the manual. Node 2 runs, or starts afterwards. */
+    private void letEmptyVoterElectSurvivor() throws Exception {
+        Files.delete(new MetadataFolders(nodes.volume(1)).ours().resolve("catching-up"));
+    }
+
+    @Test
+    void emptyVotersStartNoNewClusterBesideTheSurvivor() throws Exception {
+        nodes.start(1, 2, SURVIVOR);
+        writeToSurvivor();
+        nodes.stop(SURVIVOR, 1, 2);
+        nodes.empty(1);
+        nodes.empty(2);
+        nodes.launch(SURVIVOR, 1);
+        await("the empty voter", () -> !log.lines("does not vote for").isEmpty());
+        nodes.launch(2);
+
+        await("the refusal", () -> !log.lines("They do not start a new cluster").isEmpty());
+        assertTrue(nodes.isStarting(1) && nodes.isStarting(2));
+        letEmptyVoterElectSurvivor();
+        assertEquals(List.of("kept"), nodes.read(1, "orders", 1));
+        assertEquals(List.of("kept"), nodes.read(2, "orders", 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQuorumWithAnotherHistoryDoesNotOverwriteTheSurvivor(boolean isFromBackup) throws Exception {
+        if (isFromBackup) {
+            nodes.start(1, 2, SURVIVOR);
+            nodes.stop(1, 2, SURVIVOR);
+        }
+        nodes.save(1, "old");
+        nodes.save(2, "old");
+        nodes.start(1, 2, SURVIVOR);
+        writeToSurvivor();
+        nodes.stop(SURVIVOR, 1, 2);
+        nodes.restore(1, "old");
+        nodes.restore(2, "old");
+        nodes.start(1, 2);
+        nodes.launch(SURVIVOR);
+
+        await("the refusal", () -> !log.lines("\"Lost metadata\" in docs/recovery.md")
+                .isEmpty());
+        for (int i = 0; i < 30; i++) {
+            nodes.create("other" + i, 1);
+        }
+        assertTrue(nodes.isStarting(SURVIVOR));
+
+        nodes.stop(1, 2);
+        nodes.empty(1);
+        nodes.empty(2);
+        nodes.launch(1);
+        await("the empty voter", () -> !log.lines("does not vote for").isEmpty());
+        letEmptyVoterElectSurvivor();
+        nodes.node(1);
+        nodes.start(2);
+        assertEquals(List.of("kept"), nodes.read(2, "orders", 1));
+    }
+}

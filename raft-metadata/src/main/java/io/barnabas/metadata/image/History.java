@@ -1,0 +1,106 @@
+package io.barnabas.metadata.image;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.ConfigRecord;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/**
+ * Tells whether metadata continues other metadata. Cluster id, index and term cannot: a controller that was formatted
+ * again or restored from a backup uses the same ones for other changes. So the first change of each active controller begins
+ * an era with a random id, and the metadata lists its eras (decision 12). Immutable.
+ */
+public final class History {
+    /** The era of everything that was committed before the first era record. */
+    public static final String FIRST_ERA = "initial";
+
+    /** Older eras are forgotten. A node that has missed so many elections counts as one with another history. */
+    static final int MAX_ERAS = 10_000;
+
+    // Eras are configs of a resource that no request can name, because earlier releases keep such records in their
+    // snapshots, and stop at a new type of record.
+    private static final ResourceType TYPE = ResourceType.BROKER_LOGGER;
+    private static final String RESOURCE = "metadata-history";
+    private static final int INDEX_DIGITS = 19;
+
+    /** The id of each era, by the last index before it. */
+    private final NavigableMap<String, String> eras;
+
+    private final long index;
+
+    /**
+     * A point in a history. Metadata with the same position is the same metadata.
+     *
+     * @param index the index in the metadata log; 0 for a node without metadata
+     */
+    public record Position(String era, long index) {
+        @Override
+        public String toString() {
+            return "offset " + index + " of history " + era;
+        }
+    }
+
+    History(ConfigsImage configs, long index) {
+        this.eras = configs.sorted(TYPE, RESOURCE);
+        this.index = index;
+    }
+
+    /** The position of the newest change. */
+    public Position position() {
+        return new Position(eraAt(index), index);
+    }
+
+    /** Whether this history has passed through a position. */
+    public boolean contains(Position other) {
+        return other.index <= index && (other.index == 0 || other.era.equals(eraAt(other.index)));
+    }
+
+    /**
+     * Whether a position belongs to another history. This history cannot tell for a position beyond its end; the node
+     * that is further ahead can.
+     */
+    public boolean contradicts(Position other) {
+        return other.index <= index && !contains(other);
+    }
+
+    /** Null if the era is forgotten. */
+    private String eraAt(long someIndex) {
+        var era = eras.lowerEntry(key(someIndex));
+        return era != null ? era.getValue() : eras.size() < MAX_ERAS ? FIRST_ERA : null;
+    }
+
+    /** The records that begin a new era. They must be in the next batch of the log. */
+    public List<ConfigRecord> begin(Uuid era) {
+        var records = new ArrayList<ConfigRecord>();
+        records.add(record(key(index), era.toString()));
+        if (eras.size() >= MAX_ERAS) {
+            records.add(record(eras.firstKey(), null));
+        }
+        return records;
+    }
+
+    /** Whether a record belongs to the list of eras, which only Barnabas uses. */
+    public static boolean isOwn(ApiMessage record) {
+        return record instanceof ConfigRecord config
+                && config.resourceType() == TYPE.id()
+                && config.resourceName().equals(RESOURCE);
+    }
+
+    private static ConfigRecord record(String key, String era) {
+        return new ConfigRecord()
+                .resourceType(TYPE.id())
+                .resourceName(RESOURCE)
+                .name(key)
+                .value(era);
+    }
+
+    /** Leading zeros sort the keys as numbers. */
+    private static String key(long index) {
+        var digits = Long.toString(Math.max(0, index));
+        return "0".repeat(INDEX_DIGITS - digits.length()) + digits;
+    }
+}
