@@ -114,7 +114,8 @@ public final class MetadataVoter {
 
     private static int electionDelayMs(BrokerConfig config, int electionTimeoutMs) {
         int delayMs = Math.max(1, config.intValue(ELECTION_DELAY));
-        return config.isSet(ELECTION_DELAY) ? delayMs : Math.min(delayMs, electionTimeoutMs);
+        // In Kafka this is only an upper bound, and a huge one delays nothing. Here every election would wait for it.
+        return Math.min(delayMs, config.isSet(ELECTION_DELAY) ? 4 * electionTimeoutMs : electionTimeoutMs);
     }
 
     /**
