@@ -39,6 +39,12 @@ public final class SimulatedListener {
                 new RequestCounts(new Telemetry()));
     }
 
+    /** While the listener is full, it takes only new connections of other nodes, which share it with clients. */
+    public void fill(boolean isFull) {
+        pipeline.limits().interBrokerListener("PLAINTEXT", true);
+        pipeline.limits().maxConnections(isFull ? 0 : Integer.MAX_VALUE);
+    }
+
     /** @param thread runs the tasks that handlers post to the thread of this connection, in order */
     public Socket connect(Executor thread) {
         return new Socket(new Connection(

@@ -115,7 +115,8 @@ final class ClientConnection {
     }
 
     private void transmit(ApiMessage request, int version) {
-        var frame = RawClient.frame(request, version, correlationId);
+        var frame = RawClient.frame(
+                request, version, correlationId, client == null ? "client" : "broker-" + client.nodeId());
         network.traffic().sent(ApiKey.of(request.apiKey()).orElseThrow(), frame.length);
         var bytes = ByteBuffer.allocate(Integer.BYTES + frame.length)
                 .putInt(frame.length)

@@ -14,7 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * Runs whole clusters of one or three nodes with their clients on simulated time: real handlers, codecs, logs,
- * replication, coordinators and controllers, with crashes, power loss, pauses and cut networks at random moments. The
+ * replication, coordinators and controllers, with crashes, power loss, old volumes, pauses and faults of the network at
+ * random moments. The
  * README of this module has the command for many seeds.
  */
 class ClusterSimulation {
@@ -146,7 +147,13 @@ class ClusterSimulation {
             boolean mayLose = alone || events.chance(0.1);
             plan(events.between(0, 6), () -> cluster.crash(Crash.KILL, mayLose));
             plan(events.between(0, 4), () -> cluster.crash(Crash.POWER_LOSS, mayLose));
+            plan(events.between(0, 1), cluster::restoreOldMetadata);
+            plan(events.between(0, 2), cluster.networkFaults()::restartProxy);
+            plan(events.between(0, 2), cluster.networkFaults()::fillConnectionLimit);
             if (!alone) {
+                plan(durable ? 0 : events.between(0, 2), () -> cluster.crash(Crash.OLD_DISK, mayLose));
+                plan(events.between(0, 1), cluster.networkFaults()::changeAddress);
+                plan(events.between(0, 2), cluster.networkFaults()::swapAddresses);
                 plan(durable ? 0 : events.between(0, 2), () -> cluster.crash(Crash.NEW_DISK, mayLose));
                 plan(events.between(0, 3), cluster::restart);
                 plan(events.between(0, 2), cluster::failDisk);

@@ -7,7 +7,9 @@ enum Crash {
     /** The machine loses power, and all data that were not on stable storage. */
     POWER_LOSS,
     /** The machine gets an empty disk. */
-    NEW_DISK;
+    NEW_DISK,
+    /** The machine gets a copy of its disk from an earlier start. */
+    OLD_DISK;
 
     boolean losesRecords() {
         return this != KILL;

@@ -49,6 +49,11 @@ final class Crashes {
         }
     }
 
+    /** Whether a machine has lost power or its disk since all replicas were last in sync. */
+    boolean hasLostPower() {
+        return lostPower;
+    }
+
     /** Whether committed records may ever have been lost. */
     boolean mayHaveLost() {
         return mayHaveLost;

@@ -26,6 +26,8 @@ final class SimulatedCluster {
     private final List<SimulatedMachine> machines;
     private final Crashes crashes;
     private final CommittedRecords committed = new CommittedRecords();
+    private final OldMetadata oldMetadata;
+    private final NetworkFaults networkFaults;
     private final boolean durable;
 
     /**
@@ -43,6 +45,9 @@ final class SimulatedCluster {
                 .toList();
         this.crashes = new Crashes(minInsyncReplicas);
         this.durable = durable;
+        this.oldMetadata = new OldMetadata(events, quorum, machines, this::killAll);
+        this.networkFaults = new NetworkFaults(network, () -> any().nodeId());
+        machines.forEach(SimulatedMachine::keepBackups);
         machines.forEach(SimulatedMachine::start);
         review();
     }
@@ -112,6 +117,22 @@ final class SimulatedCluster {
         return machines.get(events.random().nextInt(machines.size()));
     }
 
+    NetworkFaults networkFaults() {
+        return networkFaults;
+    }
+
+    /** See {@link OldMetadata}. */
+    void restoreOldMetadata() {
+        if (!crashes.hasLostPower()
+                && machines.stream().allMatch(machine -> machine.node().isServing())) {
+            oldMetadata.restore(newestImage());
+        }
+    }
+
+    private void killAll() {
+        machines.stream().filter(SimulatedMachine::isUp).forEach(this::kill);
+    }
+
     void cutConnection() {
         network.cutClient();
     }
@@ -133,7 +154,9 @@ final class SimulatedCluster {
      */
     void crash(Crash crash, boolean mayLose) {
         var machine = any();
-        if (machine.isUp() && (mayLose || !crashes.wouldLose(machine.nodeId(), crash.losesRecords()))) {
+        // A broker that loses its disk cannot know that the metadata is old.
+        boolean isPossible = machine.isUp() && oldMetadata.right() == null;
+        if (isPossible && (mayLose || !crashes.wouldLose(machine.nodeId(), crash.losesRecords()))) {
             crashes.crashed(machine.nodeId(), crash.losesRecords(), newestImage());
             machine.crash(crash);
             machine.startSoon();
@@ -169,7 +192,7 @@ final class SimulatedCluster {
         }
     }
 
-    /** Ends a process whose disk has failed some time ago. */
+    /** Ends a process at once, and starts it again soon. */
     private void kill(SimulatedMachine machine) {
         crashes.crashed(machine.nodeId(), false, newestImage());
         machine.crash(Crash.KILL);
@@ -233,6 +256,9 @@ final class SimulatedCluster {
 
     /** The newest committed metadata that any node has. */
     MetadataImage newestImage() {
+        if (oldMetadata.right() != null) {
+            return oldMetadata.right();
+        }
         return machines.stream()
                 .map(machine -> machine.node().image())
                 .max(Comparator.comparingLong(MetadataImage::index))
@@ -273,6 +299,7 @@ final class SimulatedCluster {
                 }
             }
         }
+        oldMetadata.check();
         if (durable || !crashes.mayHaveLost()) {
             committed.checkInSync(newestImage(), id -> machine(id).node().isServing(), id -> machine(id)
                     .node()

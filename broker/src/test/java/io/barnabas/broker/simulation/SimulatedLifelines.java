@@ -32,8 +32,12 @@ final class SimulatedLifelines implements Lifelines {
         }
         process.soon(() -> {
             var other = network.process(nodeId);
-            if (other.isAlive()) {
+            int reached = network.reached(nodeId);
+            if (reached == nodeId && other.isAlive()) {
                 line.complete(new Line(other));
+            } else if (reached != SimulatedNetwork.NOWHERE
+                    && network.process(reached).isAlive()) {
+                line.completeExceptionally(new IOException("another node answers"));
             } else {
                 line.completeExceptionally(new ConnectException("refused"));
             }

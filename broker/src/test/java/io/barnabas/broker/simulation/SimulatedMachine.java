@@ -18,6 +18,10 @@ final class SimulatedMachine {
     private Uuid directoryId;
     private SimulatedDisk disk = new SimulatedDisk();
     private SimulatedNode node;
+    /** Null until {@link #keepBackups} is called. */
+    private Backup backup;
+
+    private record Backup(SimulatedDisk disk, Uuid directoryId) {}
 
     SimulatedMachine(SimulatedNetwork network, SimulatedQuorum quorum, BrokerConfig config) {
         this.network = network;
@@ -41,7 +45,16 @@ final class SimulatedMachine {
         return node.process().isAlive();
     }
 
+    /** From now on, some starts of the node first copy its disk. Precondition: the node is not running. */
+    void keepBackups() {
+        backup = new Backup(disk.crash(events.random()), directoryId);
+        disk = disk.killProcess();
+    }
+
     void start() {
+        if (backup != null && events.chance(0.5)) {
+            keepBackups();
+        }
         events.log(this + ": starts");
         node = new SimulatedNode(network, quorum, disk, directoryId, config);
         var started = node;
@@ -68,6 +81,9 @@ final class SimulatedMachine {
             disk = new SimulatedDisk();
             directoryId = node.process().newId();
             SimulatedNode.format(disk, config.nodeId(), directoryId);
+        } else if (crash == Crash.OLD_DISK) {
+            disk = backup.disk.crash(events.random());
+            directoryId = backup.directoryId;
         }
     }
 

@@ -20,6 +20,9 @@ final class SimulatedNetwork {
     /** The node id of clients outside the cluster. */
     static final int OUTSIDE = 0;
 
+    /** An address at which nothing listens. */
+    static final int NOWHERE = -1;
+
     private final EventQueue events;
     private final Map<Integer, SimulatedProcess> processes = new HashMap<>();
     /** The open connections, by the node that accepted them. */
@@ -28,6 +31,9 @@ final class SimulatedNetwork {
     private final Traffic traffic = new Traffic();
     private BiConsumer<SimulatedProcess, Runnable> runner = (process, task) -> task.run();
     private final Set<Way> cuts = new HashSet<>();
+
+    /** The node that answers at the address of a node, if it is not that node. */
+    private final Map<Integer, Integer> routes = new HashMap<>();
 
     private record Way(int from, int to) {}
 
@@ -61,6 +67,21 @@ final class SimulatedNetwork {
     /** The process that runs on the machine of a node, or ran there last. */
     SimulatedProcess process(int nodeId) {
         return processes.get(nodeId);
+    }
+
+    /** The node that a connection to the address of a node reaches; {@link #NOWHERE} if it is refused. */
+    int reached(int nodeId) {
+        return routes.getOrDefault(nodeId, nodeId);
+    }
+
+    /** From now on the address of a node leads to this node. Connections to the one that it led to before end. */
+    void route(int nodeId, int reached) {
+        int before = reached(nodeId);
+        routes.put(nodeId, reached);
+        if (before != reached && before != NOWHERE) {
+            List.copyOf(connections.getOrDefault(before, List.of())).forEach(ClientConnection::cut);
+            processes.get(before).closeConnections();
+        }
     }
 
     boolean isCut(int from, int to) {
@@ -104,13 +125,15 @@ final class SimulatedNetwork {
      * @return null if the node refuses the connection
      */
     ClientConnection connect(SimulatedProcess client, int nodeId, Function<SimulatedProcess, SimulatedListener> port) {
-        var process = processes.get(nodeId);
+        var process = processes.get(reached(nodeId));
         var listener = process == null || !process.isAlive() ? null : port.apply(process);
         if (listener == null) {
             return null;
         }
         var connection = new ClientConnection(this, client, process, listener);
-        connections.computeIfAbsent(nodeId, first -> new ArrayList<>()).add(connection);
+        connections
+                .computeIfAbsent(process.nodeId(), first -> new ArrayList<>())
+                .add(connection);
         return connection;
     }
 

@@ -24,6 +24,7 @@ import io.barnabas.broker.controlplane.LocalControllerChannel;
 import io.barnabas.broker.controlplane.MetadataFeed;
 import io.barnabas.broker.controlplane.MetadataFollower;
 import io.barnabas.broker.controlplane.NodeIdentity;
+import io.barnabas.broker.controlplane.RefusedBrokerException;
 import io.barnabas.broker.handler.Authorizer;
 import io.barnabas.broker.handler.controller.MetadataFeedHandler;
 import io.barnabas.broker.partition.Partition;
@@ -40,6 +41,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.storage.checkpoint.MetaProperties;
+import io.barnabas.storage.checkpoint.MetadataPosition;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.SimulatedDisk;
 
@@ -60,6 +62,9 @@ final class SimulatedNode {
     private Lead lead = new Lead(Lead.NOBODY, -1);
     private boolean joined;
     private boolean diskIsGone;
+    private boolean isRefused;
+    /** Replaces the metadata of a process that has ended with another history. */
+    private MetadataImage shown;
 
     /** Formats the disk of a new node. */
     static void format(SimulatedDisk disk, int nodeId, Uuid directoryId) {
@@ -198,6 +203,10 @@ final class SimulatedNode {
             diskIsGone = true;
             return;
         }
+        joining.exceptionally(failure -> {
+            isRefused = failure instanceof RefusedBrokerException;
+            return null;
+        });
         joining.thenRun(() -> {
             broker.serve();
             joined = true;
@@ -214,9 +223,9 @@ final class SimulatedNode {
         return joined && process.isAlive();
     }
 
-    /** Whether the process must end, because it cannot use its disk any more. */
+    /** Whether the process must end, because it cannot use its disk any more, or not with this metadata. */
     boolean mustEnd() {
-        return diskIsGone && process.isAlive();
+        return (diskIsGone || isRefused) && process.isAlive();
     }
 
     /** From now on, some operations of the disk fail. */
@@ -231,7 +240,23 @@ final class SimulatedNode {
 
     /** The committed metadata, as far as this node knows it. */
     MetadataImage image() {
-        return metadata.image();
+        return shown == null ? metadata.image() : shown;
+    }
+
+    /** Makes {@link #image} return other metadata. Precondition: the process has ended. */
+    void forgetMetadata(MetadataImage instead) {
+        shown = instead;
+    }
+
+    /** How far the disk says that this broker has followed the metadata; 0 if it does not say. */
+    long storedIndex() {
+        try {
+            return MetadataPosition.read(disk, LOG_DIR)
+                    .map(MetadataPosition::index)
+                    .orElse(0L);
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     /** The replicas on this node; none before it has joined the cluster. */

@@ -3,10 +3,12 @@ package io.barnabas.broker.simulation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.BrokerEnvironment;
 import io.barnabas.broker.config.HostPort;
@@ -80,6 +82,11 @@ final class SimulatedProcess implements BrokerEnvironment {
     /** Makes the disk slower, or as fast as before. */
     void slowDown(boolean slow) {
         maxDiskNs = slow ? MAX_SLOW_DISK_NS : MAX_DISK_NS;
+    }
+
+    /** Makes clients take all connections of the listeners that are open, or give them back. */
+    void fillConnectionLimit(boolean isFull) {
+        Stream.of(listener, controllerListener).filter(Objects::nonNull).forEach(each -> each.fill(isFull));
     }
 
     /** Stops the process as SIGSTOP does, until {@link #resume}. */

@@ -76,6 +76,29 @@ final class SimulatedQuorum {
         return leader == null ? SimulatedNetwork.OUTSIDE : leader.nodeId;
     }
 
+    /**
+     * Gives all members the first batches of the log only. Precondition: none of them runs, also when the result is run.
+     *
+     * @return brings back the log as it was before
+     */
+    Runnable restore(int length) {
+        var whole = List.copyOf(log);
+        var storedBefore = Map.copyOf(stored);
+        replace(whole.subList(0, length));
+        stored.replaceAll((node, count) -> Math.min(count, length));
+        return () -> {
+            replace(whole);
+            stored.clear();
+            stored.putAll(storedBefore);
+        };
+    }
+
+    private void replace(List<byte[]> batches) {
+        proposals.clear();
+        log.clear();
+        log.addAll(batches);
+    }
+
     /** Creates the quorum member of a process. If there is only one voter, it becomes the leader at once. */
     Quorum member(SimulatedProcess process) {
         return new Member(process);

@@ -46,13 +46,17 @@ public final class RawClient implements AutoCloseable {
     }
 
     public static byte[] frame(ApiMessage request, int version, int correlationId) {
+        return frame(request, version, correlationId, "raw-client");
+    }
+
+    public static byte[] frame(ApiMessage request, int version, int correlationId, String clientId) {
         var api = ApiKey.of(request.apiKey()).orElseThrow();
         var writer = new WireWriter();
         new RequestHeader()
                 .requestApiKey(api.id())
                 .requestApiVersion((short) version)
                 .correlationId(correlationId)
-                .clientId("raw-client")
+                .clientId(clientId)
                 .write(writer, api.requestHeaderVersion((short) version));
         request.write(writer, (short) version);
         return writer.toByteArray();
