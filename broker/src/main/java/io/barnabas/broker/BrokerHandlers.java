@@ -129,7 +129,7 @@ final class BrokerHandlers {
         handlers.add(new OffsetForLeaderEpochHandler(partitions, cluster));
         handlers.add(new DeleteRecordsHandler(partitions, cluster, timer));
         handlers.add(new AlterReplicaLogDirsHandler(moves, cluster));
-        handlers.add(new DescribeLogDirsHandler(logs, readers));
+        handlers.add(new DescribeLogDirsHandler(logs, cluster, readers));
         handlers.add(new CreatePartitionsHandler(forwarding::forward));
         handlers.add(new ElectLeadersHandler(forwarding::forward));
         handlers.add(new AlterPartitionReassignmentsHandler(forwarding::forward));
