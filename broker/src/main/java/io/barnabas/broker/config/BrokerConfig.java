@@ -25,6 +25,11 @@ import io.barnabas.storage.file.FileFailure;
  * paths keep the values that they need.
  */
 public final class BrokerConfig {
+    /**
+     * A hundred years. Operators say "never" with the largest possible value. If that were added to a clock, the sum
+     * would overflow and lie in the past.
+     */
+    public static final long NEVER_MS = TimeUnit.DAYS.toMillis(36_500);
 
     private final ConfigLayers layers;
     private final Listeners listeners;
@@ -99,6 +104,12 @@ public final class BrokerConfig {
      */
     public List<String> warnings() {
         var warnings = new ArrayList<>(ConfigChecks.warnings(layers.ofFile()));
+        if (2 * longValue("broker.heartbeat.interval.ms") > longValue("broker.session.timeout.ms")
+                && isBroker()
+                && isController()) {
+            warnings.add(
+                    "broker.heartbeat.interval.ms is more than half of broker.session.timeout.ms, so the controller may fence brokers that are alive.");
+        }
         listeners.warning().ifPresent(warnings::add);
         return warnings;
     }
@@ -125,8 +136,10 @@ public final class BrokerConfig {
         return value(name) instanceof Short small ? small : (Integer) value(name);
     }
 
+    /** The value of a whole number. A time in ms is at most {@link #NEVER_MS}. */
     public long longValue(String name) {
-        return ((Number) value(name)).longValue();
+        long value = ((Number) value(name)).longValue();
+        return name.endsWith(".ms") ? Math.min(value, NEVER_MS) : value;
     }
 
     public double doubleValue(String name) {
@@ -348,7 +361,7 @@ public final class BrokerConfig {
     /** How often leadership returns to the preferred replicas, in ms; 0 for never. */
     public long preferredElectionMs() {
         return booleanValue("auto.leader.rebalance.enable")
-                ? TimeUnit.SECONDS.toMillis(longValue("leader.imbalance.check.interval.seconds"))
+                ? Math.min(NEVER_MS, TimeUnit.SECONDS.toMillis(longValue("leader.imbalance.check.interval.seconds")))
                 : 0;
     }
 

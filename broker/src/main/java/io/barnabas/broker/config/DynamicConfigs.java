@@ -247,7 +247,7 @@ public final class DynamicConfigs {
     /** The local retention of a tiered log may not exceed its total retention; -2 means the total retention. */
     private static void checkLocalRetention(BrokerConfig next, String localKey, String topicKey, String wholeKey) {
         long whole = (Long) TopicConfigs.value(topicKey, next, Map.of());
-        long local = next.longValue(localKey);
+        long local = (Long) next.value(localKey);
         if (whole == -1 || local == -2) {
             return;
         }

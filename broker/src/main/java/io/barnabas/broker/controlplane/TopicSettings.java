@@ -46,8 +46,8 @@ public record TopicSettings(LogConfig log, int minInsyncReplicas) {
                 .delete(policies.contains("delete"))
                 .retentionMs(texts.number("retention.ms", d.retentionMs()))
                 .retentionBytes(texts.number("retention.bytes", d.retentionBytes()))
-                .fileDeleteDelayMs(texts.number("file.delete.delay.ms", d.fileDeleteDelayMs()))
-                .deleteRetentionMs(texts.number("delete.retention.ms", d.deleteRetentionMs()))
+                .fileDeleteDelayMs(texts.delayMs("file.delete.delay.ms", d.fileDeleteDelayMs()))
+                .deleteRetentionMs(texts.delayMs("delete.retention.ms", d.deleteRetentionMs()))
                 .minCompactionLagMs(texts.number("min.compaction.lag.ms", d.minCompactionLagMs()))
                 .maxCompactionLagMs(texts.number("max.compaction.lag.ms", d.maxCompactionLagMs()))
                 .minCleanableDirtyRatio(Double.parseDouble(
@@ -90,6 +90,11 @@ public record TopicSettings(LogConfig log, int minInsyncReplicas) {
         String text(String name, String otherwise) {
             String value = values.get(name);
             return value == null ? otherwise : value.trim();
+        }
+
+        /** For a time that is added to the clock. */
+        long delayMs(String name, long otherwise) {
+            return Math.min(number(name, otherwise), BrokerConfig.NEVER_MS);
         }
 
         long number(String name, long otherwise) {

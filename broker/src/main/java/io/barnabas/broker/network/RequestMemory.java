@@ -28,11 +28,6 @@ record RequestMemory(MemoryPool ordinary, MemoryPool large) {
         return ordinary.isScarce() || large.isScarce();
     }
 
-    /** Uses up memory for good, as frames of this size would. Returns false if there is too little. */
-    boolean take(long bytes, long frameBytes) {
-        return frameBytes <= MAX_ORDINARY_BYTES && ordinary.tryTake(bytes, 0) || large.tryTake(bytes, 0);
-    }
-
     /** Reserves memory for the first bytes of a frame; null if there is none to spare. */
     Reservation beginning(int bytes) {
         return ordinary.tryTake(bytes, ordinary.capacityBytes() / 2) ? new Reservation(bytes, ordinary) : null;
