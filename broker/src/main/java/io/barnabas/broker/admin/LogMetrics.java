@@ -40,6 +40,7 @@ public final class LogMetrics {
         telemetry.source(() -> logs(partitions));
         if (compaction != null) {
             metrics.compaction(compaction, logs);
+            telemetry.source(() -> heldBack(partitions));
         }
     }
 
@@ -124,6 +125,38 @@ public final class LogMetrics {
         sizes.forEach((topic, bytes) -> size.add(bytes, topic));
         counts.forEach((topic, count) -> segments.add(count, topic));
         return List.of(size, segments);
+    }
+
+    private static List<Family> heldBack(Partitions partitions) {
+        var counts = new TreeMap<Integer, Long>();
+        var records = new TreeMap<Integer, Long>();
+        for (Partition partition : partitions.all()) {
+            var leadership = partition.leadership();
+            if (!leadership.local() || !partition.log().config().compact()) {
+                continue;
+            }
+            var holdingBack = partition.holdingBack();
+            for (int replica : leadership.replicas()) {
+                if (replica != leadership.leaderId()) {
+                    long held = holdingBack.contains(replica)
+                            ? partition.log().remains().heldRecords()
+                            : 0;
+                    counts.merge(replica, held > 0 ? 1L : 0L, Long::sum);
+                    records.merge(replica, held, Long::sum);
+                }
+            }
+        }
+        var ofPartitions = Family.gauge(
+                "barnabas_compaction_held_back_partitions",
+                "Led partitions that keep tombstones or transaction markers for a follower",
+                "replica");
+        var ofRecords = Family.gauge(
+                "barnabas_compaction_held_back_records",
+                "Tombstones and transaction markers that these partitions keep for other replicas",
+                "replica");
+        counts.forEach((replica, count) -> ofPartitions.add(count, replica.toString()));
+        records.forEach((replica, count) -> ofRecords.add(count, replica.toString()));
+        return List.of(ofPartitions, ofRecords);
     }
 
     private void compaction(Compaction compaction, LogStore logs) {

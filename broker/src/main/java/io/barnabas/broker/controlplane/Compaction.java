@@ -9,6 +9,8 @@ import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.storage.compaction.CompactionSettings;
 import io.barnabas.storage.compaction.CompactionThreads;
 import io.barnabas.storage.compaction.Compactor;
+import io.barnabas.storage.compaction.RemovalLimit;
+import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.store.LogStore;
 
 /**
@@ -26,9 +28,14 @@ public final class Compaction implements AutoCloseable {
                 logs,
                 () -> partitions.all().stream().map(Partition::log).toList(),
                 (log, task) -> partitions.ownerOf(log.partition()).execute(task),
+                log -> removalLimit(partitions.find(log.partition()), log),
                 settings(config.at(MetadataImage.EMPTY)),
                 logs.clock());
         threads = new CompactionThreads(compactor);
+    }
+
+    private static RemovalLimit removalLimit(Partition partition, PartitionLog log) {
+        return partition == null || partition.log() != log ? RemovalLimit.UNKNOWN : partition.removalLimit();
     }
 
     /** The compactor, for its metrics. */

@@ -120,6 +120,12 @@ final class Followers {
         return progress.containsKey(broker);
     }
 
+    /** The offset from which a follower has fetched last; −1 if it has not fetched in this epoch. */
+    long logEndOffset(int follower) {
+        var state = progress.get(follower);
+        return state == null ? -1 : state.logEndOffset;
+    }
+
     /**
      * Whether the high watermark is unknown after an election, because followers have not yet confirmed the records of
      * earlier leaders.

@@ -10,6 +10,7 @@ import io.barnabas.broker.telemetry.TopicTelemetry;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.storage.compaction.RemovalLimit;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AbandonedRecords;
@@ -60,6 +61,10 @@ public final class Partition {
     private long leaderLogStartOffset;
 
     private volatile Leadership leadership = Leadership.NONE;
+    private volatile EpochLimit removalLimit = new EpochLimit(-1, RemovalLimit.UNKNOWN);
+    /** See {@link #holdingBack}. */
+    private volatile List<Integer> holdingBack = List.of();
+
     private volatile int minInsyncReplicas;
     private boolean touched;
     private int stagedBytes;
@@ -679,6 +684,45 @@ public final class Partition {
         return known == null ? List.of() : known.having(offset);
     }
 
+    /**
+     * If this broker leads in this epoch: the offset up to which a follower is known to have the same records; otherwise
+     * −1. Any thread.
+     */
+    public long copiedBy(int follower, int leaderEpoch) {
+        var known = followers;
+        return known == null || known.leaderEpoch() != leaderEpoch ? -1 : known.logEndOffset(follower);
+    }
+
+    /** Which tombstones and markers compaction may remove from this replica. Any thread. */
+    public RemovalLimit removalLimit() {
+        var now = leadership;
+        return now.local() && !now.isReplicated() ? RemovalLimit.UNLIMITED : removalLimit(now.epoch());
+    }
+
+    /**
+     * The limit that the leader of an epoch has found. That of another epoch does not count, because after an unclean
+     * election its offsets may belong to other records. Any thread.
+     */
+    public RemovalLimit removalLimit(int leaderEpoch) {
+        var known = removalLimit;
+        return known.leaderEpoch == leaderEpoch ? known.limit : RemovalLimit.UNKNOWN;
+    }
+
+    /** Sets the limit that the leader of an epoch has found. Any thread. */
+    public void removalLimit(int leaderEpoch, RemovalLimit limit) {
+        removalLimit = new EpochLimit(leaderEpoch, limit);
+    }
+
+    /** If this broker leads: the followers for which its last compaction had to keep tombstones or markers. Any thread. */
+    public List<Integer> holdingBack() {
+        return followers == null ? List.of() : holdingBack;
+    }
+
+    /** Any thread. */
+    public void holdingBack(List<Integer> brokers) {
+        holdingBack = brokers;
+    }
+
     /** How many replicas are in sync, as far as this broker knows. Any thread. */
     public int insyncReplicas() {
         return isrSize(leadership);
@@ -745,6 +789,8 @@ public final class Partition {
         FOR_THE_JOURNAL,
         WHOLLY
     }
+
+    private record EpochLimit(int leaderEpoch, RemovalLimit limit) {}
 
     private record LogSwapOrder(LogMove move, Swaps.Answer answer) {}
 }

@@ -27,6 +27,11 @@ import io.barnabas.storage.runtime.Clock;
  * copies partitions, and sends the changes of in-sync replicas to the controller. Any thread.
  */
 public final class ReplicaFetchers implements Replication, AutoCloseable {
+    /** The longest pause between two {@link CompactionRounds}: the default of {@code log.cleaner.backoff.ms}. */
+    private static final long MAX_ROUND_PAUSE_MS = 15_000;
+
+    private static final long MIN_ROUND_PAUSE_MS = 100;
+
     private final ReplicaFetchSettings settings;
     private final Peers peers;
     private final ToLongFunction<Integer> activeEpochs;
@@ -134,13 +139,27 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
 
     /**
      * Starts to check the followers of these partitions at intervals of half {@code replica.lag.time.max.ms}, to detect
-     * followers that have failed.
+     * followers that have failed, and to learn how far they have compacted their logs.
      */
     public void watch(Partitions partitions) {
+        reviewFollowers(partitions);
+        askForCompaction(partitions, new CompactionRounds(peers, settings.answerMs(), clock));
+    }
+
+    private void reviewFollowers(Partitions partitions) {
         timer.schedule(settings.maxLagMs() / 2, () -> {
             if (!isClosed()) {
                 partitions.reviewFollowers();
-                watch(partitions);
+                reviewFollowers(partitions);
+            }
+        });
+    }
+
+    private void askForCompaction(Partitions partitions, CompactionRounds rounds) {
+        long pauseMs = Math.max(MIN_ROUND_PAUSE_MS, Math.min(settings.maxLagMs() / 2, MAX_ROUND_PAUSE_MS));
+        timer.schedule(pauseMs, () -> {
+            if (!isClosed()) {
+                rounds.run(partitions.all()).whenComplete((over, failure) -> askForCompaction(partitions, rounds));
             }
         });
     }

@@ -56,6 +56,15 @@ public final class AdminPages implements AutoCloseable {
         return pages;
     }
 
+    /** Like {@link #ofEach}, but leaves out brokers that opened their endpoints later, and may have stopped. */
+    public List<String> firstOfEach(int brokers, String path) throws Exception {
+        var pages = new ArrayList<String>();
+        for (var url : urls(brokers).subList(0, brokers)) {
+            pages.add(get(url, path).body());
+        }
+        return pages;
+    }
+
     private HttpResponse<String> get(String url, String path) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(url + path)).build();
         return http.send(request, HttpResponse.BodyHandlers.ofString());

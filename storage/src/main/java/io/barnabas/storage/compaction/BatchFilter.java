@@ -11,12 +11,13 @@ import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.TimestampType;
+import io.barnabas.storage.log.Remains;
 import io.barnabas.storage.producer.LastRecord;
 
 /**
  * Decides which records of each batch stay, by Kafka's rules. Of each key, only the latest record stays. Tombstones,
  * and transaction markers without remaining records, stay until their batch's delete horizon, which the first
- * compaction sets. Records of aborted transactions are removed. The last batch of each producer and the batch that ends
+ * compaction sets. Unlike in Kafka, they also wait for the other replicas ({@link RemovalLimit}). Records of aborted transactions are removed. The last batch of each producer and the batch that ends
  * at the high watermark stay at least as empty batches. A batch whose records do not fit into the memory stays as it is:
  * a batch of some kilobytes may contain gigabytes. Batches must come in the order of the log. Not thread-safe.
  */
@@ -27,6 +28,7 @@ final class BatchFilter {
     private final OffsetMap latest;
     private final CleanedTransactions transactions;
     private final Map<Long, LastRecord> producers;
+    private final RemovalLimit limit;
     private final long highWatermark;
     private final long deleteRetentionMs;
     private final long nowMs;
@@ -34,6 +36,9 @@ final class BatchFilter {
     private long recordsRead;
     private long recordsKept;
     private long keyless;
+    private long markerOffset = Long.MAX_VALUE;
+    private long heldRecords;
+    private long firstHeldOffset = Long.MAX_VALUE;
 
     /**
      * @param producers the last record of each producer that the log remembers, by producer id
@@ -44,6 +49,7 @@ final class BatchFilter {
             OffsetMap latest,
             CleanedTransactions transactions,
             Map<Long, LastRecord> producers,
+            RemovalLimit limit,
             long highWatermark,
             long deleteRetentionMs,
             long nowMs,
@@ -51,6 +57,7 @@ final class BatchFilter {
         this.latest = latest;
         this.transactions = transactions;
         this.producers = producers;
+        this.limit = limit;
         this.highWatermark = highWatermark;
         this.deleteRetentionMs = deleteRetentionMs;
         this.nowMs = nowMs;
@@ -70,6 +77,11 @@ final class BatchFilter {
         return keyless;
     }
 
+    /** @param endOffset the offset up to which the log is compacted now */
+    Remains remains(long endOffset) {
+        return new Remains(Math.min(markerOffset, endOffset), heldRecords, firstHeldOffset);
+    }
+
     /**
      * Returns the bytes to store in place of the batch, which may be the batch's own; null to remove the batch.
      *
@@ -77,10 +89,10 @@ final class BatchFilter {
      */
     ByteBuffer filter(RecordBatch batch) throws IOException {
         boolean needlessMarker = batch.isControl() && transactions.isNeedless(batch);
-        boolean discards = batch.isControl() ? needlessMarker && horizonPassed(batch) : transactions.isAborted(batch);
+        boolean discards = batch.isControl() ? needlessMarker && markerMayGo(batch) : transactions.isAborted(batch);
         boolean mustStay = isLastOfProducer(batch) || batch.nextOffset() == highWatermark;
         if (discards) {
-            return mustStay ? batch.withoutRecords() : null;
+            return mustStay ? emptied(batch) : null;
         }
         List<Record> kept;
         long readBefore = recordsRead;
@@ -92,19 +104,48 @@ final class BatchFilter {
             return batch.bytes();
         }
         if (kept.isEmpty()) {
-            return mustStay ? batch.withoutRecords() : null;
+            return mustStay ? emptied(batch) : null;
         }
         recordsKept += kept.size();
-        boolean startsHorizon = batch.deleteHorizonMs().isEmpty() && (needlessMarker || hasTombstone(kept));
+        int expiring = needlessMarker ? 1 : tombstones(kept);
+        if (expiring > 0) {
+            noteExpiring(batch);
+            if (!isWithinLimit(batch)) {
+                heldRecords += expiring;
+                firstHeldOffset = Math.min(firstHeldOffset, batch.baseOffset());
+            }
+        }
+        boolean startsHorizon = batch.deleteHorizonMs().isEmpty() && expiring > 0 && isWithinLimit(batch);
         if (kept.size() == batch.count() && !startsHorizon) {
             return batch.bytes();
         }
         return rebuilt(batch, kept, startsHorizon);
     }
 
-    private boolean horizonPassed(RecordBatch batch) {
+    private ByteBuffer emptied(RecordBatch batch) {
+        noteExpiring(batch);
+        return batch.withoutRecords();
+    }
+
+    /** Called for a batch that stays, but may disappear although no later record replaces it. */
+    private void noteExpiring(RecordBatch batch) {
+        if (batch.isTransactional() && !batch.isControl()) {
+            markerOffset = Math.min(markerOffset, batch.baseOffset());
+        }
+    }
+
+    private boolean isWithinLimit(RecordBatch batch) {
+        return batch.lastOffset() < limit.offset();
+    }
+
+    private boolean markerMayGo(RecordBatch batch) {
+        return batch.lastOffset() < limit.markerOffset()
+                && hasHorizonUpTo(batch, Math.min(nowMs, limit.markerHorizonMs()));
+    }
+
+    private static boolean hasHorizonUpTo(RecordBatch batch, long timeMs) {
         var horizon = batch.deleteHorizonMs();
-        return horizon.isPresent() && horizon.getAsLong() <= nowMs;
+        return horizon.isPresent() && horizon.getAsLong() <= timeMs;
     }
 
     private boolean isLastOfProducer(RecordBatch batch) {
@@ -122,7 +163,7 @@ final class BatchFilter {
 
     private List<Record> keptOf(RecordBatch batch) {
         var kept = new ArrayList<Record>(Math.max(0, Math.min(batch.count(), 1_024)));
-        boolean tombstonesGo = horizonPassed(batch);
+        boolean tombstonesGo = isWithinLimit(batch) && hasHorizonUpTo(batch, nowMs);
         try (var cursor = batch.cursor()) {
             cursor.limitHeap(maxHeapBytes);
             while (cursor.advance()) {
@@ -146,13 +187,14 @@ final class BatchFilter {
         return (record.hasValue() || !tombstonesGo) && record.offset() >= latest.get(record.key());
     }
 
-    private static boolean hasTombstone(List<Record> records) {
+    private static int tombstones(List<Record> records) {
+        int count = 0;
         for (var record : records) {
             if (!record.hasValue()) {
-                return true;
+                count++;
             }
         }
-        return false;
+        return count;
     }
 
     private ByteBuffer rebuilt(RecordBatch batch, List<Record> kept, boolean startsHorizon) {

@@ -23,6 +23,7 @@ final class Cleaning {
 
     private final CompactionPlan plan;
     private final CleaningContext context;
+    private final RemovalLimit limit;
     private final PartitionLog log;
     private final CleanedTransactions transactions = new CleanedTransactions();
     private final ByteBuffer out;
@@ -45,7 +46,9 @@ final class Cleaning {
             long keyless,
             double mapUtilization) {}
 
-    Cleaning(CompactionPlan plan, CleaningContext context) {
+    /** @param limit must have been read after the plan was made, so that a later truncation ends the compaction */
+    Cleaning(CompactionPlan plan, CleaningContext context, RemovalLimit limit) {
+        this.limit = limit;
         this.plan = plan;
         this.context = context;
         this.log = plan.log();
@@ -97,6 +100,7 @@ final class Cleaning {
                 latest,
                 transactions,
                 producers,
+                limit,
                 log.view().highWatermark(),
                 plan.config().deleteRetentionMs(),
                 context.nowMs(),
@@ -111,7 +115,7 @@ final class Cleaning {
             clean(group);
         }
         context.onOwner(log, () -> {
-            log.cleanedUpTo(endOffset, plan.truncations());
+            log.cleanedUpTo(endOffset, filter.remains(endOffset), plan.truncations());
             return null;
         });
         context.store().checkpointCleaned(log.directory());

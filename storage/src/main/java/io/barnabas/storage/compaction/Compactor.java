@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.barnabas.protocol.TopicPartition;
@@ -30,6 +31,7 @@ public final class Compactor {
     private final LogStore store;
     private final Supplier<? extends Collection<PartitionLog>> logs;
     private final OwnerThreads owners;
+    private final Function<PartitionLog, RemovalLimit> limits;
     private final Clock clock;
     private final Throttle throttle;
     private final Set<TopicPartition> busy = ConcurrentHashMap.newKeySet();
@@ -49,16 +51,29 @@ public final class Compactor {
     private volatile double maxDirtyRatio;
     private volatile long lastRunMs;
 
-    /**
-     * @param logs supplies the logs that have an owner now
-     * @param clock gives the time of day and measures durations
-     */
+    /** For logs without other replicas. */
     public Compactor(
             LogStore store,
             Supplier<? extends Collection<PartitionLog>> logs,
             OwnerThreads owners,
             CompactionSettings settings,
             Clock clock) {
+        this(store, logs, owners, log -> RemovalLimit.UNLIMITED, settings, clock);
+    }
+
+    /**
+     * @param logs supplies the logs that have an owner now
+     * @param limits tells which tombstones and markers the other replicas of a log do not need
+     * @param clock gives the time of day and measures durations
+     */
+    public Compactor(
+            LogStore store,
+            Supplier<? extends Collection<PartitionLog>> logs,
+            OwnerThreads owners,
+            Function<PartitionLog, RemovalLimit> limits,
+            CompactionSettings settings,
+            Clock clock) {
+        this.limits = limits;
         this.store = store;
         this.logs = logs;
         this.owners = owners;
@@ -150,7 +165,7 @@ public final class Compactor {
         long startedNanos = clock.nanoTime();
         var context = new CleaningContext(store, owners, settings, throttle, () -> stopping, clock.nowMs(), clock);
         try {
-            var report = new Cleaning(plan, context).run();
+            var report = new Cleaning(plan, context, limits.apply(plan.log())).run();
             long elapsedNanos = clock.nanoTime() - startedNanos;
             lastOfThreads.put(
                     Thread.currentThread(),

@@ -44,9 +44,10 @@ final class CompactedSegments {
         }
     }
 
-    void cleanedUpTo(long offset, int truncationsBefore) {
+    void cleanedUpTo(long offset, Remains remains, int truncationsBefore) {
         if (log.truncations == truncationsBefore && log.follower == null) {
             log.cleanedOffset = offset;
+            log.remains = remains;
         }
     }
 }

@@ -35,6 +35,8 @@ final class LogState {
      * its end.
      */
     final long foundCleanedOffset;
+    /** See {@link PartitionLog#remains}. */
+    volatile Remains remains = Remains.UNKNOWN;
     /** How often the log was truncated. */
     volatile int truncations;
     /**

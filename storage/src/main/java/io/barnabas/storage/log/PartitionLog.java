@@ -549,7 +549,17 @@ public final class PartitionLog {
      * this.
      */
     public void cleanedUpTo(long offset, int truncationsBefore) {
-        compacted.cleanedUpTo(offset, truncationsBefore);
+        cleanedUpTo(offset, Remains.UNKNOWN, truncationsBefore);
+    }
+
+    /** Like the other {@code cleanedUpTo}, and also sets {@link #remains}. */
+    public void cleanedUpTo(long offset, Remains remains, int truncationsBefore) {
+        compacted.cleanedUpTo(offset, remains, truncationsBefore);
+    }
+
+    /** What the last compaction has left. Thread-safe. */
+    public Remains remains() {
+        return state.remains;
     }
 
     /** Removes all records at and above an offset, by whole batches. Durable when it returns. */

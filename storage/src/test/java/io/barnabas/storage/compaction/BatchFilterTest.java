@@ -18,7 +18,8 @@ class BatchFilterTest {
         var latest = new OffsetMap(10, 10);
         latest.put(ByteBuffer.wrap(KEY), batch.lastOffset());
         latest.seenUpTo(batch.lastOffset());
-        var filter = new BatchFilter(latest, new CleanedTransactions(), Map.of(), 100, 0, 0, maxHeapBytes);
+        var filter = new BatchFilter(
+                latest, new CleanedTransactions(), Map.of(), RemovalLimit.UNLIMITED, 100, 0, 0, maxHeapBytes);
         return new RecordBatch().wrap(filter.filter(batch), 0).count();
     }
 

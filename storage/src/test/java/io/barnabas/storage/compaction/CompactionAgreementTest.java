@@ -301,7 +301,7 @@ class CompactionAgreementTest {
                     () -> false,
                     nowMs,
                     Clock.SYSTEM);
-            var report = new Cleaning(plan, context).run();
+            var report = new Cleaning(plan, context, RemovalLimit.UNLIMITED).run();
             assertEquals(theirEnd, report.endOffset());
             assertEquals(theirEnd, log.cleanedOffset());
             return theirEnd;

@@ -248,7 +248,7 @@ class CompactionSimulation {
                     nowMs,
                     Clock.SYSTEM);
             try {
-                new Cleaning(plan, context).run();
+                new Cleaning(plan, context, RemovalLimit.UNLIMITED).run();
                 compactions++;
                 verify();
             } catch (CleaningStoppedException e) {

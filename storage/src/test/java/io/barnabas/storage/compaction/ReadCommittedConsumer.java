@@ -27,6 +27,7 @@ final class ReadCommittedConsumer {
     private final PartitionLog log;
     private final int maxBytes;
     private final Map<String, String> latestValues = new TreeMap<>();
+    private final Set<Long> readOffsets = new HashSet<>();
     private long position;
 
     ReadCommittedConsumer(PartitionLog log, int maxBytes) {
@@ -42,6 +43,12 @@ final class ReadCommittedConsumer {
             fetch();
         } while (position > before);
         return latestValues;
+    }
+
+    /** The offsets of all records that a consumer gets. */
+    Set<Long> offsets() throws IOException {
+        latestValues();
+        return readOffsets;
     }
 
     private void fetch() throws IOException {
@@ -81,6 +88,7 @@ final class ReadCommittedConsumer {
         if (record.offset() < position) {
             return;
         }
+        readOffsets.add(record.offset());
         if (record.hasValue()) {
             latestValues.put(text(record.key()), text(record.value()));
         } else {

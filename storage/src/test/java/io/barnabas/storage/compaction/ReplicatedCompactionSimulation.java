@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,9 +27,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 /**
- * Writes transactions to a partition with two replicas. Each broker compacts its log at other times. Brokers restart,
- * the leader changes, followers truncate, producers expire, and old records are deleted. Both replicas must have the
- * right last stable offset, and a consumer with {@code read_committed} must see the latest committed value of each key.
+ * Writes transactions to a partition with three replicas. Each broker compacts its log at other times. Brokers restart,
+ * the leader changes, followers truncate, producers expire, and old records are deleted. One replica is out of sync: it
+ * copies only some batches now and then, for longer than {@code delete.retention.ms}, and may lose its disk. All replicas
+ * must have the right last stable offset, and a consumer with {@code read_committed} must see the latest committed value
+ * of each key. In the end, tombstones and needless markers must disappear.
  *
  * <p>Run a single seed with {@code -Dseed=N}. The long test runs as many as {@code -Dseeds=N} says.
  */
@@ -39,9 +42,10 @@ class ReplicatedCompactionSimulation {
     private static final int FIXED_SEEDS = 10;
     private static final int RANDOM_SEEDS = 3;
     private static final int MANY_SEEDS = 5_000;
-    private static final int EVENTS = 300;
+    private static final int EVENTS = 600;
     private static final int SHOWN_EVENTS = 40;
     private static final int MOST_PRODUCERS = 4;
+    private static final int MOST_DAYS_TO_REMOVE = 12;
 
     @BeforeAll
     static void silenceLogging() {
@@ -120,24 +124,28 @@ class ReplicatedCompactionSimulation {
         final List<String> events;
         final AtomicLong clock = new AtomicLong(TimeUnit.DAYS.toMillis(10_000));
         final int keyCount;
+        final int segmentBytes;
         final boolean deletesOldRecords;
         final List<Producer> producers;
         final TreeMap<Long, KeyValue> committed = new TreeMap<>();
         SimulatedReplica leader;
         SimulatedReplica follower;
+        SimulatedReplica straggler;
+        RemovalAgreement agreement = new RemovalAgreement();
         int leaderEpoch = 1;
         int nextValue;
 
         Run(long seed, List<String> events) throws IOException {
             this.events = events;
             random = new Random(seed);
-            keyCount = 4 + random.nextInt(10);
+            keyCount = 4 + random.nextInt(random.nextBoolean() ? 10 : 60);
             deletesOldRecords = random.nextBoolean();
             producers = LongStream.rangeClosed(1, 1 + random.nextInt(MOST_PRODUCERS))
                     .mapToObj(id -> new Producer(id, random.nextBoolean()))
                     .toList();
+            segmentBytes = 300 + random.nextInt(1_500);
             var config = LogConfig.builder()
-                    .segmentBytes(300 + random.nextInt(1_500))
+                    .segmentBytes(segmentBytes)
                     .indexIntervalBytes(50 + random.nextInt(400))
                     .compact(true)
                     .delete(deletesOldRecords)
@@ -146,6 +154,7 @@ class ReplicatedCompactionSimulation {
                     .build();
             leader = new SimulatedReplica("A", config, random, clock);
             follower = new SimulatedReplica("B", config, random, clock);
+            straggler = new SimulatedReplica("C", config, random, clock);
         }
 
         void run() throws Exception {
@@ -153,15 +162,17 @@ class ReplicatedCompactionSimulation {
                 while (events.size() < EVENTS) {
                     causeEvent();
                 }
-                replicateAndVerify();
+                bringStragglerInSync();
+                verifyThatNothingStaysForEver();
             } finally {
+                straggler.stop();
                 leader.stop();
                 follower.stop();
             }
         }
 
         void causeEvent() throws Exception {
-            switch (random.nextInt(36)) {
+            switch (random.nextInt(56)) {
                 case 0 -> replicateAndVerify();
                 case 1 -> changeLeader();
                 case 2 -> letHoursPass();
@@ -172,6 +183,12 @@ class ReplicatedCompactionSimulation {
                 case 9, 10 -> compact(anyReplica());
                 case 11, 12 -> replicate();
                 case 13, 14, 15, 16, 17, 18, 19 -> endTransaction(anyProducer());
+                case 20, 21, 22, 23, 24, 25 -> agreeOnRemoval();
+                case 26, 27, 28, 29, 30, 31 -> compact(anyReplica());
+                case 32, 33 -> moveStraggler();
+                case 34, 35 -> letHoursPass();
+                case 36 -> leaveStragglerBehind();
+                case 37 -> changeLeader();
                 default -> write();
             }
         }
@@ -186,7 +203,105 @@ class ReplicatedCompactionSimulation {
         }
 
         SimulatedReplica anyReplica() {
-            return random.nextBoolean() ? leader : follower;
+            return replicas().get(random.nextInt(replicas().size()));
+        }
+
+        List<SimulatedReplica> replicas() {
+            return List.of(leader, follower, straggler);
+        }
+
+        /** Anything may happen to the followers before they answer, and they may miss the result. */
+        void agreeOnRemoval() throws IOException {
+            var progress = new ArrayList<CompactionProgress>();
+            progress.add(CompactionProgress.of(leader.log()));
+            for (var replica : List.of(follower, straggler)) {
+                progress.add(CompactionProgress.of(replica.log()));
+                if (random.nextInt(100) == 0) {
+                    replaceStraggler();
+                }
+            }
+            var limit = agreement.limit(progress, clock.get(), leader.view().logEndOffset());
+            events.add("the replicas agree on " + limit);
+            for (var replica : replicas()) {
+                if (random.nextInt(8) > 0) {
+                    replica.limit = limit;
+                }
+            }
+        }
+
+        void moveStraggler() throws IOException {
+            switch (random.nextInt(5)) {
+                case 0 -> replaceStraggler();
+                case 1, 2 -> bringStragglerInSync();
+                default -> letStragglerCopy();
+            }
+        }
+
+        /** The leader compacts its log several times before the straggler gets the ends of its open transactions. */
+        void leaveStragglerBehind() throws IOException {
+            letStragglerCopy();
+            for (var producer : producers) {
+                endTransaction(producer);
+            }
+            for (int round = random.nextInt(6); round > 0; round--) {
+                for (int i = 0; i < 8; i++) {
+                    writeWithoutTransaction();
+                }
+                letHoursPass();
+                agreeOnRemoval();
+                compact(leader);
+            }
+            bringStragglerInSync();
+        }
+
+        void letStragglerCopy() throws IOException {
+            straggler.copyFrom(leader, 1 + random.nextInt(random.nextBoolean() ? 4 : 40));
+            events.add(straggler + " copies up to offset " + straggler.view().logEndOffset());
+        }
+
+        void replaceStraggler() throws IOException {
+            events.add(straggler + " loses its disk");
+            straggler.loseDisk();
+            letStragglerCopy();
+        }
+
+        /** It takes the place of the other follower. */
+        void bringStragglerInSync() throws IOException {
+            replicateAndVerify();
+            var next = follower;
+            follower = straggler;
+            straggler = next;
+            replicateAndVerify();
+        }
+
+        void verifyThatNothingStaysForEver() throws IOException {
+            for (var producer : producers) {
+                endTransaction(producer);
+            }
+            // Replaces the records of all transactions, so that no marker is needed any more.
+            for (int key = 0; key < keyCount; key++) {
+                write(List.of(new KeyValue("key" + key, null)));
+            }
+            for (int day = 0; day < MOST_DAYS_TO_REMOVE; day++) {
+                clock.addAndGet(TimeUnit.DAYS.toMillis(1));
+                // Fills a segment.
+                write(List.of(new KeyValue("other", "x".repeat(segmentBytes - 100))));
+                write(List.of(new KeyValue("other", "x".repeat(100))));
+                follower.catchUpWith(leader);
+                straggler.catchUpWith(leader);
+                var progress = new ArrayList<CompactionProgress>();
+                for (var replica : replicas()) {
+                    replica.log().expireProducers(clock.get());
+                    replica.compactAll();
+                    progress.add(CompactionProgress.of(replica.log()));
+                }
+                var limit = agreement.limit(progress, clock.get(), leader.view().logEndOffset());
+                replicas().forEach(replica -> replica.limit = limit);
+            }
+            for (var replica : replicas()) {
+                verifyValues(replica);
+                assertEquals(Set.of(), replica.tombstonesAndMarkers(), "tombstones and markers of " + replica);
+            }
         }
 
         Producer anyProducer() {
@@ -194,7 +309,10 @@ class ReplicatedCompactionSimulation {
         }
 
         void writeWithoutTransaction() throws IOException {
-            var records = randomRecords();
+            write(randomRecords());
+        }
+
+        void write(List<KeyValue> records) throws IOException {
             long offset = leader.append(Batches.of(toSend(records)), leaderEpoch, (short) 0);
             committed.putAll(byOffset(records, offset));
             events.add(records + " at offset " + offset);
@@ -288,19 +406,18 @@ class ReplicatedCompactionSimulation {
             follower = leader;
             leader = next;
             leader.log().startEpoch(++leaderEpoch);
+            agreement = new RemovalAgreement();
+            replicas().forEach(replica -> replica.limit = RemovalLimit.UNKNOWN);
             events.add(leader + " becomes the leader");
         }
 
-        /**
-         * Producers expire, and compaction may remove older tombstones and markers. The follower must have these
-         * before, otherwise it would miss them.
-         */
+        /** Producers expire, and delete horizons pass. */
         void letHoursPass() throws IOException {
             replicate();
             int hours = random.nextInt(48);
             clock.addAndGet(TimeUnit.HOURS.toMillis(hours));
             events.add(hours + " hours pass");
-            for (var replica : List.of(leader, follower)) {
+            for (var replica : replicas()) {
                 if (random.nextBoolean()) {
                     replica.log().expireProducers(clock.get());
                     events.add(replica + " forgets expired producers");
@@ -377,6 +494,9 @@ class ReplicatedCompactionSimulation {
                     latestValues(view.logStartOffset(), view.lastStableOffset()),
                     replica.latestCommittedValues(),
                     () -> "A consumer of " + replica + " sees wrong values: " + view);
+            var aborted = replica.committedOffsets();
+            aborted.removeAll(committed.keySet());
+            assertEquals(Set.of(), aborted, "offsets of aborted records that a consumer of " + replica + " sees");
         }
 
         Map<String, String> latestValues(long from, long to) {

@@ -6,8 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
@@ -26,6 +29,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 final class SimulatedReplica {
     private static final Path[] LOG_DIRECTORIES = {Path.of("/first"), Path.of("/second")};
     private static final int ANY_LEADER_EPOCH = Integer.MAX_VALUE;
+    private static final CompactionSettings FOR_ALL_KEYS =
+            new CompactionSettings(1, 1 << 16, 0.9, 1 << 16, Double.MAX_VALUE, 1_000);
 
     private final String name;
     private final LogConfig config;
@@ -34,6 +39,8 @@ final class SimulatedReplica {
     private SimulatedDisk disk = new SimulatedDisk();
     private LogStore store;
     private PartitionLog log;
+    /** What the leader has told this replica last. It is not stored. */
+    RemovalLimit limit;
 
     SimulatedReplica(String name, LogConfig config, Random random, AtomicLong clock) throws StorageException {
         this.name = name;
@@ -44,6 +51,7 @@ final class SimulatedReplica {
     }
 
     private void start() throws StorageException {
+        limit = RemovalLimit.UNKNOWN;
         store = LogStore.open(StoredLogs.config(config, LOG_DIRECTORIES), disk, clock::get);
         log = store.create(StoredLogs.partition(0), config);
     }
@@ -71,6 +79,13 @@ final class SimulatedReplica {
         start();
     }
 
+    /** The broker gets an empty disk. This is also how a new replica begins. */
+    void loseDisk() throws StorageException {
+        store.abandon();
+        disk = new SimulatedDisk();
+        start();
+    }
+
     void stop() {
         store.abandon();
     }
@@ -86,25 +101,62 @@ final class SimulatedReplica {
 
     /** Copies all new batches of the leader. Both replicas then know that these are committed. */
     void catchUpWith(SimulatedReplica leader) throws IOException {
-        if (view().logEndOffset() < leader.view().logStartOffset()) {
-            log.truncateFullyAndStartAt(leader.view().logStartOffset(), clock.get());
-        }
-        for (var batch : StoredLogs.batches(leader.log, view().logEndOffset(), 100_000)) {
-            var copy = ByteBuffer.allocate(batch.remaining()).put(batch).flip();
-            var result = log.stage(copy, ANY_LEADER_EPOCH, AppendOrigin.REPLICATION, clock.get());
-            log.writeStaged(clock.get());
-            assertInstanceOf(
-                    AppendResult.Appended.class, result, () -> name + " rejects the leader's batch: " + result);
-        }
+        copyFrom(leader, Integer.MAX_VALUE);
         assertEquals(leader.view().logEndOffset(), view().logEndOffset(), "log end offset of follower " + name);
         leader.log.advanceHighWatermark(view().logEndOffset());
         log.advanceHighWatermark(view().logEndOffset());
         log.advanceLogStart(leader.view().logStartOffset());
     }
 
+    /** Copies some new batches of the leader, like a follower that is not in sync. */
+    void copyFrom(SimulatedReplica leader, int maxBatches) throws IOException {
+        if (view().logEndOffset() < leader.view().logStartOffset()) {
+            log.truncateFullyAndStartAt(leader.view().logStartOffset(), clock.get());
+        }
+        var batches = StoredLogs.batches(leader.log, view().logEndOffset(), 100_000);
+        long firstOffset = batches.isEmpty()
+                ? Long.MAX_VALUE
+                : batches.get(0).getLong(batches.get(0).position());
+        if (firstOffset < view().logEndOffset()
+                && view().logEndOffset() == leader.view().logStartOffset()) {
+            // The leader keeps whole batches, even if it has deleted their first records.
+            log.truncateFullyAndStartAt(firstOffset, clock.get());
+        }
+        for (var batch : batches.subList(0, Math.min(maxBatches, batches.size()))) {
+            var copy = ByteBuffer.allocate(batch.remaining()).put(batch).flip();
+            var result = log.stage(copy, ANY_LEADER_EPOCH, AppendOrigin.REPLICATION, clock.get());
+            log.writeStaged(clock.get());
+            assertInstanceOf(
+                    AppendResult.Appended.class, result, () -> name + " rejects the leader's batch: " + result);
+        }
+        log.advanceHighWatermark(leader.view().highWatermark());
+    }
+
+    /** Returns the offsets of the tombstones and transaction markers in the log. */
+    Set<Long> tombstonesAndMarkers() throws IOException {
+        var offsets = new TreeSet<Long>();
+        for (var bytes : StoredLogs.batches(log, view().logStartOffset(), 100_000)) {
+            var batch = new RecordBatch().wrap(bytes, bytes.position());
+            for (var record : batch.records()) {
+                if (batch.isControl() || !record.hasValue()) {
+                    offsets.add(record.offset());
+                }
+            }
+        }
+        return offsets;
+    }
+
     void compact() {
+        compact(randomCompactionSettings());
+    }
+
+    void compactAll() {
+        compact(FOR_ALL_KEYS);
+    }
+
+    private void compact(CompactionSettings settings) {
         var compactor = new Compactor(
-                store, () -> List.of(log), (owned, task) -> task.run(), randomCompactionSettings(), clock::get);
+                store, () -> List.of(log), (owned, task) -> task.run(), any -> limit, settings, clock::get);
         compactor.compactDirtiest();
         store.deleteDue();
         assertEquals(0, compactor.uncleanable(log.directory()).count(), "logs that " + name + " cannot compact");
@@ -113,7 +165,7 @@ final class SimulatedReplica {
     /** Often the key map is too small for all keys, so that one compaction cleans only the beginning of the log. */
     private CompactionSettings randomCompactionSettings() {
         if (random.nextBoolean()) {
-            return CompactionSettings.DEFAULT;
+            return FOR_ALL_KEYS;
         }
         long keyMapBytes = (long) OffsetMap.SLOT_BYTES * (3 + random.nextInt(12));
         return new CompactionSettings(1, keyMapBytes, 0.9, 1 << 12, Double.MAX_VALUE, 1_000);
@@ -130,6 +182,11 @@ final class SimulatedReplica {
     /** Returns the latest value of each key that a consumer with {@code read_committed} sees. */
     Map<String, String> latestCommittedValues() throws IOException {
         return new ReadCommittedConsumer(log, 200 + random.nextInt(2_000)).latestValues();
+    }
+
+    /** Returns the offsets of the records that a consumer with {@code read_committed} sees. */
+    Set<Long> committedOffsets() throws IOException {
+        return new ReadCommittedConsumer(log, 200 + random.nextInt(2_000)).offsets();
     }
 
     @Override
