@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -44,7 +45,14 @@ final class ProducerSnapshots {
             var found = new TreeSet<Long>();
             if (disk.isDirectory(directory)) {
                 for (var name : disk.list(directory)) {
-                    offsetOf(name).ifPresent(found::add);
+                    var offset = offsetOf(name);
+                    if (offset.isPresent()) {
+                        // Earlier releases wrote the digits of the JVM's language, such as Arabic ones.
+                        if (name.charAt(0) > '9') {
+                            disk.rename(directory.resolve(name), file(offset.getAsLong()));
+                        }
+                        found.add(offset.getAsLong());
+                    }
                 }
             }
             offsets = found;
@@ -64,7 +72,7 @@ final class ProducerSnapshots {
     }
 
     private Path file(long offset) {
-        return directory.resolve("%020d".formatted(offset) + SUFFIX);
+        return directory.resolve(String.format(Locale.ROOT, "%020d", offset) + SUFFIX);
     }
 
     OptionalLong latest() throws IOException {
