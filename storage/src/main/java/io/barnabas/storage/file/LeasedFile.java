@@ -21,6 +21,9 @@ public final class LeasedFile implements FileSource {
     /** Number of leases, plus 1 while the set keeps the file open; 0 means that the file is closed. */
     private final AtomicInteger holds = new AtomicInteger();
 
+    /** How many of the leases belong to responses. */
+    private final AtomicInteger responses = new AtomicInteger();
+
     private boolean heldBySet;
     private volatile int timesOpened;
 
@@ -94,6 +97,40 @@ public final class LeasedFile implements FileSource {
     public void release() {
         if (holds.decrementAndGet() == 0) {
             closeIfUnheld();
+        }
+    }
+
+    /**
+     * Passes the caller's lease on to a response, which ends it by releasing the result. Returns null, and leaves the
+     * lease with the caller, if responses keep too many other files open.
+     */
+    public FileSource passToResponse() {
+        while (true) {
+            int before = responses.get();
+            if (before == 0 && !set.addToResponses()) {
+                return null;
+            }
+            if (responses.compareAndSet(before, before + 1)) {
+                return new ResponseLease();
+            }
+            if (before == 0) {
+                set.removeFromResponses();
+            }
+        }
+    }
+
+    private final class ResponseLease implements FileSource {
+        @Override
+        public FileChannel channel() {
+            return channel;
+        }
+
+        @Override
+        public void release() {
+            if (responses.decrementAndGet() == 0) {
+                set.removeFromResponses();
+            }
+            LeasedFile.this.release();
         }
     }
 

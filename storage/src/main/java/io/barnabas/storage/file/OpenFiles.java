@@ -8,13 +8,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The limited set of files that one store keeps open. A file is opened at its first lease and needs no descriptor
  * before. It stays open until it is discarded, or until the set exceeds its limit and closes it; recently used files
  * get a second chance. Files under lease are never closed, so the limit may be exceeded by as many files as are being
- * read or written at that moment. Thread-safe.
+ * read or written at that moment. Responses, whose leases last until a client has read them, may therefore keep only half
+ * of the limit open. Thread-safe.
  */
 public final class OpenFiles {
     private final Disk disk;
     private final int limit;
     private final ConcurrentLinkedQueue<LeasedFile> candidates = new ConcurrentLinkedQueue<>();
     private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger inResponses = new AtomicInteger();
 
     /**
      * @param limit files to keep open at most when none is under lease, at least 1
@@ -73,6 +75,19 @@ public final class OpenFiles {
             }
             candidates.add(candidate);
         }
+    }
+
+    /** Counts one more file that responses keep open. Returns false if there are too many. */
+    boolean addToResponses() {
+        if (inResponses.incrementAndGet() <= (limit + 1) / 2) {
+            return true;
+        }
+        removeFromResponses();
+        return false;
+    }
+
+    void removeFromResponses() {
+        inResponses.decrementAndGet();
     }
 
     void closed() {

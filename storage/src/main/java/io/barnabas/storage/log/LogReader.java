@@ -10,6 +10,7 @@ import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.file.LeasedFile;
 import io.barnabas.storage.producer.AbortedTransaction;
 import io.barnabas.storage.segment.BatchHeaders;
 import io.barnabas.storage.segment.BatchTail;
@@ -25,7 +26,8 @@ final class LogReader {
             return new ReadResult(ErrorCode.OFFSET_OUT_OF_RANGE, RecordBytes.EMPTY, null, view);
         }
         long limit = view.limit(isolation);
-        if (offset >= limit) {
+        // Without room for a batch, no file is opened. A Fetch request may name thousands of partitions.
+        if (offset >= limit || maxBytes <= 0 && !atLeastOneBatch) {
             return empty(view, isolation);
         }
         int index = view.segmentOf(offset);
@@ -57,6 +59,41 @@ final class LogReader {
         segment.log().acquire();
         var range = new Chunk.FileRange(segment.log(), first.position(), sizeBytes);
         return new ReadResult(ErrorCode.NONE, RecordBytes.of(List.of(range)), aborted, view);
+    }
+
+    /** See {@link PartitionLog#readForResponse}. */
+    static ReadResult readForResponse(
+            LogView view,
+            long offset,
+            int maxBytes,
+            int maxCopiedBytes,
+            ReadIsolation isolation,
+            boolean atLeastOneBatch)
+            throws IOException {
+        var read = read(view, offset, maxBytes, isolation, atLeastOneBatch);
+        if (read.records().sizeBytes() == 0) {
+            return read;
+        }
+        var range = (Chunk.FileRange) read.records().chunks().get(0);
+        var lease = ((LeasedFile) range.source()).passToResponse();
+        if (lease != null) {
+            return with(read, RecordBytes.of(List.of(new Chunk.FileRange(lease, range.position(), range.sizeBytes()))));
+        }
+        if (range.sizeBytes() > maxCopiedBytes) {
+            range.source().release();
+            read = read(view, offset, maxCopiedBytes, isolation, atLeastOneBatch);
+        }
+        int sizeBytes = read.records().sizeBytes();
+        if (sizeBytes == 0 || sizeBytes > maxCopiedBytes) {
+            return read;
+        }
+        var copy = ByteBuffer.allocate(sizeBytes);
+        read.copyTo(copy);
+        return with(read, RecordBytes.of(copy.flip()));
+    }
+
+    private static ReadResult with(ReadResult read, RecordBytes records) {
+        return new ReadResult(read.error(), records, read.abortedTransactions(), read.view());
     }
 
     /**

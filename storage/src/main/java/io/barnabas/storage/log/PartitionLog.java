@@ -271,6 +271,20 @@ public final class PartitionLog {
     }
 
     /**
+     * Like {@link #read}, for records that wait until a client reads them. If such records keep too many files open
+     * already, the result is a copy in memory.
+     *
+     * @param maxCopiedBytes maximum size of a copy. A larger batch that {@code atLeastOneBatch} demands keeps its file
+     *     open in any case
+     */
+    public ReadResult readForResponse(
+            long offset, int maxBytes, int maxCopiedBytes, ReadIsolation isolation, boolean atLeastOneBatch)
+            throws StorageException {
+        return fromView(
+                now -> LogReader.readForResponse(now, offset, maxBytes, maxCopiedBytes, isolation, atLeastOneBatch));
+    }
+
+    /**
      * Checks that there are no records between two offsets, after a read from the first one found none. Any thread;
      * reads the headers of all batches from there on.
      *

@@ -55,7 +55,7 @@ final class ColdReads {
     /** May wait for the disk. */
     void warm(List<FetchedPartition> fetched) {
         for (var one : fetched) {
-            if (nowhere == null || one.sizeBytes() == 0) {
+            if (nowhere == null || one.sizeBytes() == 0 || one.isInMemory()) {
                 continue;
             }
             long startedNs = clock.nanoTime();

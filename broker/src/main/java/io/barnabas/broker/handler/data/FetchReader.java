@@ -31,6 +31,11 @@ import org.slf4j.LoggerFactory;
 final class FetchReader {
     private static final Logger LOG = LoggerFactory.getLogger(FetchReader.class);
     private static final long UNKNOWN_OFFSET = -1;
+    /**
+     * If responses keep too many files open, further records are copied into memory: at most this much of a partition,
+     * and none once a response has this much.
+     */
+    private static final int MAX_COPIED_BYTES = 1 << 20;
 
     private final Partitions partitions;
     private final Cluster cluster;
@@ -86,6 +91,7 @@ final class FetchReader {
             RequestContext context, List<FetchTarget> targets, FetchLimits limits, boolean onlyRecent) {
         var found = new ArrayList<FetchedPartition>(targets.size());
         int left = limits.maxBytes();
+        int copiedBytes = 0;
         boolean atLeastOneBatch = true;
         for (FetchTarget target : targets) {
             var one = read(context, target, limits, left, atLeastOneBatch, onlyRecent);
@@ -96,7 +102,8 @@ final class FetchReader {
             found.add(one);
             if (one.sizeBytes() > 0) {
                 atLeastOneBatch = false;
-                left = Math.max(0, left - one.sizeBytes());
+                copiedBytes += one.isInMemory() ? one.sizeBytes() : 0;
+                left = copiedBytes >= MAX_COPIED_BYTES ? 0 : Math.max(0, left - one.sizeBytes());
             }
         }
         return found;
@@ -193,8 +200,10 @@ final class FetchReader {
         boolean delayed =
                 fetcher.isFollower() && throttle.delays(partition.name()) && !partition.isInSync(fetcher.brokerId());
         int maxBytes = delayed ? 0 : Math.min(target.maxBytes(), left);
-        ReadResult read =
-                partition.log().read(target.offset(), maxBytes, fetcher.isolation(), atLeastOneBatch && !delayed);
+        ReadResult read = partition
+                .log()
+                .readForResponse(
+                        target.offset(), maxBytes, MAX_COPIED_BYTES, fetcher.isolation(), atLeastOneBatch && !delayed);
         if (read.error() != ErrorCode.NONE) {
             return failed(target, partition, read.error());
         }

@@ -16,6 +16,11 @@ record FetchedPartition(FetchTarget target, Partition partition, PartitionData d
         return data.records() == null ? 0 : data.records().sizeBytes();
     }
 
+    /** Whether the records are a copy, and not a range of a file. Precondition: there are records. */
+    boolean isInMemory() {
+        return data.records().chunks().get(0) instanceof Chunk.Bytes;
+    }
+
     long highWatermark() {
         return data.highWatermark();
     }
