@@ -83,11 +83,20 @@ final class RecoveryProgress {
     /** @param elapsedMs since the recovery began */
     String line(long totalBytes, long elapsedMs) {
         long scanned = Math.min(doneBytes.sum(), totalBytes);
-        var rest = isEnough(scanned, totalBytes)
-                ? (long) Math.ceil((double) (totalBytes - scanned) / scanned * elapsedMs / 1_000) + " s"
-                : "unknown";
-        return "Recovering " + directory + ": " + donePartitions + " of " + partitions.size() + " partitions, "
-                + scanned + " of " + totalBytes + " bytes; estimated time left " + rest;
+        int done = donePartitions.get();
+        return "Recovering " + directory + ": " + done + " of " + partitions.size() + " partitions, " + scanned + " of "
+                + totalBytes + " bytes; estimated time left " + timeLeft(done, scanned, totalBytes, elapsedMs);
+    }
+
+    /** A partition takes time even if it has nothing to read, so the estimate follows whichever count lags behind. */
+    private String timeLeft(int done, long scanned, long totalBytes, long elapsedMs) {
+        boolean countsPartitions = done > 0 && done >= partitions.size() / 100;
+        if (scanned < totalBytes ? !isEnough(scanned, totalBytes) : !countsPartitions) {
+            return "unknown";
+        }
+        double byBytes = scanned == 0 ? 0 : (double) (totalBytes - scanned) / scanned;
+        double byPartitions = countsPartitions ? (double) (partitions.size() - done) / done : 0;
+        return (long) Math.ceil(Math.max(byBytes, byPartitions) * elapsedMs / 1_000) + " s";
     }
 
     private static boolean isEnough(long scanned, long totalBytes) {

@@ -12,6 +12,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -188,5 +189,22 @@ class RecoveryReportTest {
                 "Recovering " + directory + ": 1 of 1 partitions, " + total / 4 + " of " + total
                         + " bytes; estimated time left 6 s",
                 progress.line(total, 2_000));
+    }
+
+    @Test
+    void emptyPartitionsCountForTheEstimate() throws IOException {
+        var dir =
+                new LogDirectory(directory, new OpenFiles(new RealDisk(), 4), Clock.SYSTEM, Uuid::random, failed -> {});
+        var partitions = IntStream.range(0, 1_000)
+                .mapToObj(number -> new TopicPartition("topic", number))
+                .toList();
+        for (long totalBytes : new long[] {0, 500}) {
+            var progress = new RecoveryProgress(dir, partitions, Map.of());
+            progress.scanned(totalBytes);
+            progress.partitionDone();
+            assertTrue(progress.line(totalBytes, 1_000).endsWith("left unknown"), progress.line(totalBytes, 1_000));
+            IntStream.range(1, 250).forEach(number -> progress.partitionDone());
+            assertTrue(progress.line(totalBytes, 10_000).endsWith("left 30 s"), progress.line(totalBytes, 10_000));
+        }
     }
 }
