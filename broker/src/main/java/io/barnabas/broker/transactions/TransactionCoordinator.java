@@ -16,6 +16,7 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.transaction.MarkersDue;
+import io.barnabas.broker.coordinator.transaction.TimedOut;
 import io.barnabas.broker.coordinator.transaction.TransactionConfig;
 import io.barnabas.broker.coordinator.transaction.TransactionRecords;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
@@ -163,6 +164,21 @@ public final class TransactionCoordinator {
 
     /** Writes the markers that the shards request, and reports the results to the shards. */
     private final class MarkerOrders implements ShardHost.Listener<TransactionShard> {
+        @Override
+        public void onEffect(int number, Effect effect, Moment decided) {
+            if (effect instanceof TimedOut timedOut) {
+                LOG.info(
+                        "Aborting the transaction of transactional id {} (producer id {}, partitions: {}), because it was"
+                                + " open for longer than the producer's transaction.timeout.ms={}",
+                        timedOut.transactionalId(),
+                        timedOut.producerId(),
+                        timedOut.partitions(),
+                        timedOut.timeoutMs());
+            } else {
+                write(number, (MarkersDue) effect);
+            }
+        }
+
         /**
          * Writes the markers, unless the shard could not record afterwards that they are written. It would then be loaded
          * again, and would request the same markers again and again.
@@ -170,10 +186,8 @@ public final class TransactionCoordinator {
          * <p>Only the shard decides when to try again. A second attempt of this class could be late and end the
          * producer's next transaction, which may have the same epoch.
          */
-        @Override
-        public void onEffect(int number, Effect effect, Moment decided) {
+        private void write(int number, MarkersDue due) {
             var partition = partition(number);
-            var due = (MarkersDue) effect;
             if (!partition.takesCoordinatorRecords()) {
                 report(number, due, List.of());
                 return;

@@ -442,7 +442,12 @@ public final class TransactionShard implements Shard {
     private void abortOverdue(DecisionBuilder builder) {
         var postponed = new ArrayList<Deadline<TransactionalId>>(0);
         for (var due = timeouts.poll(builder.steadyMs()); due != null; due = timeouts.poll(builder.steadyMs())) {
-            if (!abortByCoordinator(due.task(), builder)) {
+            var id = due.task();
+            var timedOut = new TimedOut(
+                    id.name(), id.producerId(), id.timeoutMs(), id.partitions().size());
+            if (abortByCoordinator(id, builder)) {
+                builder.effect(timedOut);
+            } else {
                 postponed.add(due);
             }
         }

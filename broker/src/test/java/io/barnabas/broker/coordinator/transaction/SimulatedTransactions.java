@@ -297,7 +297,9 @@ final class SimulatedTransactions {
 
     private void take(Decision decision) {
         log.addAll(decision.records());
-        decision.effects().forEach(effect -> waiting.add(new Waiting(log.size(), () -> write((MarkersDue) effect))));
+        decision.effects().stream()
+                .filter(MarkersDue.class::isInstance)
+                .forEach(effect -> waiting.add(new Waiting(log.size(), () -> write((MarkersDue) effect))));
         decision.replies()
                 .forEach(reply -> waiting.add(new Waiting(log.size(), () -> {
                     var call = (Call<?>) reply.to();

@@ -63,7 +63,9 @@ class TransactionShardTest {
 
     private void take(Decision decision) {
         log.addAll(decision.records());
-        decision.effects().forEach(effect -> due.add((MarkersDue) effect));
+        decision.effects().stream()
+                .filter(MarkersDue.class::isInstance)
+                .forEach(effect -> due.add((MarkersDue) effect));
         decision.replies().forEach(reply -> ((Call) reply.to()).answer = reply.response());
     }
 
