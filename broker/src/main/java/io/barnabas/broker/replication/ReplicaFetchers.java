@@ -142,7 +142,10 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
      * followers that have failed, and to learn how far they have compacted their logs.
      */
     public void watch(Partitions partitions) {
-        reviewFollowers(partitions);
+        // Like Kafka, which makes no such check if the interval is 0.
+        if (settings.maxLagMs() / 2 > 0) {
+            reviewFollowers(partitions);
+        }
         askForCompaction(partitions, new CompactionRounds(peers, settings.answerMs(), clock));
     }
 

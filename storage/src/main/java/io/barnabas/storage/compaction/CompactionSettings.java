@@ -31,7 +31,9 @@ public record CompactionSettings(
         return OffsetMap.slotsIn(dedupeBufferBytes / Math.max(1, threads));
     }
 
+    /** The size of each of a thread's two buffers. All buffers together take at most 1/16 of the heap. */
     int bufferBytes() {
-        return Math.max(1, ioBufferBytes / Math.max(1, threads) / 2);
+        long allBytes = Math.min(ioBufferBytes, Runtime.getRuntime().maxMemory() / 16);
+        return (int) Math.max(1, allBytes / Math.max(1, threads) / 2);
     }
 }
