@@ -35,6 +35,7 @@
         <include>metrics.md</include>
         <include>migration.md</include>
         <include>operations.md</include>
+        <include>recovery.md</include>
         <include>tools.md</include>
         <include>web-page.md</include>
         <include>images/web-page*.png</include>

@@ -4,9 +4,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 import io.barnabas.broker.controlplane.MetadataFolders;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.storage.checkpoint.MetadataPosition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,30 @@ class LostVotersIT {
         letEmptyVoterElectSurvivor();
         assertEquals(List.of("kept"), nodes.read(1, "orders", 1));
         assertEquals(List.of("kept"), nodes.read(2, "orders", 1));
+    }
+
+    @Test
+    void theBackupOfOneControllerRestoresTheMetadataOfAll(@TempDir Path backup) throws Exception {
+        nodes.start(1, 2, SURVIVOR);
+        nodes.create("orders", 1, 2, SURVIVOR);
+        nodes.write(1, "orders", "before");
+        nodes.stop(1);
+        Nodes.copy(new MetadataFolders(nodes.volume(1)).ours(), backup);
+        nodes.start(1);
+        nodes.write(1, "orders", "after");
+        nodes.stop(1, 2, SURVIVOR);
+
+        var lost = new TreeSet<String>();
+        for (int id = 1; id <= SURVIVOR; id++) {
+            Nodes.copy(backup, new MetadataFolders(nodes.volume(id)).ours());
+            lost.add(Files.readAllLines(nodes.volume(id).resolve(MetadataPosition.FILE))
+                    .get(1));
+        }
+        nodes.set(HistoryCheck.ABANDON, String.join(",", lost));
+        nodes.start(1, 2, SURVIVOR);
+
+        nodes.write(2, "orders", "restored");
+        assertEquals(List.of("before", "after", "restored"), nodes.read(2, "orders", 3));
     }
 
     @ParameterizedTest
