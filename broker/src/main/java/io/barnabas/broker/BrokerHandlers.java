@@ -27,6 +27,7 @@ import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
 import io.barnabas.broker.handler.config.ConfigHandlers;
 import io.barnabas.broker.handler.data.AlterReplicaLogDirsHandler;
+import io.barnabas.broker.handler.data.CompactionProgressHandler;
 import io.barnabas.broker.handler.data.DeleteRecordsHandler;
 import io.barnabas.broker.handler.data.DescribeLogDirsHandler;
 import io.barnabas.broker.handler.data.DescribeProducersHandler;
@@ -126,6 +127,7 @@ final class BrokerHandlers {
         handlers.addAll(SecurityHandlers.ofBroker(unsupported));
         handlers.add(new CreateTopicsHandler(forwarding::forward));
         handlers.add(new DeleteTopicsHandler(forwarding::forward, cluster, config.booleanValue("delete.topic.enable")));
+        handlers.add(new CompactionProgressHandler(partitions));
         handlers.add(new OffsetForLeaderEpochHandler(partitions, cluster));
         handlers.add(new DeleteRecordsHandler(partitions, cluster, timer));
         handlers.add(new AlterReplicaLogDirsHandler(moves, cluster));

@@ -38,6 +38,8 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
     private static final Pattern SOFTWARE = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
     private static final int NO_NODE = -1;
+    /** The keys of our own APIs begin here. */
+    private static final int FIRST_OWN_KEY = 1_000;
 
     private final Supplier<List<Handler<?>>> handlers;
     private final Features features;
@@ -107,7 +109,12 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
             }
         }
         var response = new ApiVersionsResponse();
+        // Clients of a broker see only Kafka's APIs.
+        boolean hidesOwn = checksClients && !request.clientSoftwareName().equals(Peers.SOFTWARE_NAME);
         for (Handler<?> handler : handlers.get()) {
+            if (hidesOwn && handler.api().id() >= FIRST_OWN_KEY) {
+                continue;
+            }
             response.apiKeys()
                     .add(new ApiVersion()
                             .apiKey(handler.api().id())
