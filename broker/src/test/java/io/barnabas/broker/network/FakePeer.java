@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -47,6 +48,7 @@ final class FakePeer implements AutoCloseable {
     /** Whether it does not even answer ApiVersions. */
     volatile boolean isSilent;
 
+    private final AtomicInteger greetings = new AtomicInteger();
     private final ServerSocket server;
     private final CopyOnWriteArrayList<Socket> sockets = new CopyOnWriteArrayList<>();
 
@@ -65,6 +67,11 @@ final class FakePeer implements AutoCloseable {
 
     int connections() {
         return sockets.size();
+    }
+
+    /** How often it has sent its versions. */
+    int greetings() {
+        return greetings.get();
     }
 
     private static void start(Runnable task) {
@@ -122,6 +129,9 @@ final class FakePeer implements AutoCloseable {
                     .add(new ApiVersion().apiKey(api.id()).minVersion((short) 0).maxVersion(newest));
         }
         answer(received, received.correlationId(), response, known ? received.version() : 0);
+        if (known) {
+            greetings.incrementAndGet();
+        }
     }
 
     void answer(Received received, int correlationId, ApiMessage response, short version) throws IOException {
