@@ -33,8 +33,8 @@ final class NetworkFaults {
     }
 
     /**
-     * The names of two nodes lead to each other for some time. Nobody checks who answers here, as with clients and with
-     * nodes of earlier releases, so the handlers get requests that are meant for the other node.
+     * The names of two nodes lead to each other for some time. The nodes here do not check who answers, like those of
+     * earlier releases, so the handlers get requests that are meant for the other node.
      */
     void swapAddresses() {
         int one = anyNode.getAsInt();

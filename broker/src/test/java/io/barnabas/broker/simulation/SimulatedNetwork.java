@@ -125,7 +125,8 @@ final class SimulatedNetwork {
      * @return null if the node refuses the connection
      */
     ClientConnection connect(SimulatedProcess client, int nodeId, Function<SimulatedProcess, SimulatedListener> port) {
-        var process = processes.get(reached(nodeId));
+        // Clients check who answers (KIP-1242). A former leader would refuse their next sequence number.
+        var process = client == null && reached(nodeId) != nodeId ? null : processes.get(reached(nodeId));
         var listener = process == null || !process.isAlive() ? null : port.apply(process);
         if (listener == null) {
             return null;
