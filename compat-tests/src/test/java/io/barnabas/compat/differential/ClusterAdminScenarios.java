@@ -1,6 +1,7 @@
 package io.barnabas.compat.differential;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -73,7 +74,7 @@ final class ClusterAdminScenarios {
 
     /** Offsets, times and epochs differ between the products, so only their relations go into the transcript. */
     private static void describeQuorum(Session session, DescribeQuorumRequestData request, int version) {
-        DescribeQuorumResponseData response = session.quietly(request, version);
+        var response = withObserversCaughtUp(session, request, version);
         for (var topic : response.topics()) {
             for (var partition : topic.partitions()) {
                 long highWatermark = partition.highWatermark();
@@ -89,6 +90,20 @@ final class ClusterAdminScenarios {
             }
         }
         session.transcript().add("DescribeQuorum", response, (short) version);
+    }
+
+    /** The controller learns only a moment later that a broker has got the newest metadata. */
+    private static DescribeQuorumResponseData withObserversCaughtUp(
+            Session session, DescribeQuorumRequestData request, int version) {
+        var last = new AtomicReference<DescribeQuorumResponseData>();
+        Session.await("observers that have caught up", () -> {
+            last.set(session.quietly(request, version));
+            return last.get().topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .allMatch(partition -> partition.observers().stream()
+                            .allMatch(observer -> observer.logEndOffset() >= partition.highWatermark()));
+        });
+        return last.get();
     }
 
     private static void elections(Session session) {

@@ -40,7 +40,7 @@ public final class Transcript {
             "usableBytes");
 
     private static final Set<String> IDENTITIES =
-            Set.of("topicId", "memberId", "leader", "producerId", "members.memberId", "id");
+            Set.of("topicId", "memberId", "leader", "producerId", "members.memberId", "id", "replicaDirectoryId");
     /** For each response, the lists that Kafka orders by a hash table. */
     private static final Map<String, String> UNORDERED = Map.of(
             "DeleteTopics", "responses",
