@@ -48,10 +48,6 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
     private final Cluster cluster;
     private final Executor readers;
 
-    public DescribeLogDirsHandler(LogStore logs, Executor readers) {
-        this(logs, null, readers);
-    }
-
     /** @param readers runs the queries of the file systems, because they may take long */
     public DescribeLogDirsHandler(LogStore logs, Cluster cluster, Executor readers) {
         this.logs = logs;
@@ -109,8 +105,7 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
             return result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
         }
         return result.topics(topics(directory, asked))
-                .isCordoned(directory.isCordoned()
-                        && (cluster == null || cluster.image().features().tracksCordonedDirectories()));
+                .isCordoned(directory.isCordoned() && cluster.image().features().tracksCordonedDirectories());
     }
 
     /** Java reports the size of a file system of more than 8 EiB as a negative number. */
