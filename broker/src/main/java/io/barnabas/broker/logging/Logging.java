@@ -70,6 +70,8 @@ public final class Logging {
         var message = line.getMessage();
         // A controller that is not a voter logs this every second.
         return message.contains("can't do preVote as it is not in conf")
+                // So does one that was added to controller.quorum.voters. FirstQuorum has said why it has no vote.
+                || message.contains("this node does not take part in the quorum")
                 // A vote arrived after the others had decided the election.
                 || message.contains("received invalid") && message.contains("VoteResponse")
                 // A follower asks a new leader for earlier entries.
