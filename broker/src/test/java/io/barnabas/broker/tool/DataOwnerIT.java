@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Commands that root runs on the data of a service user leave no files that this user cannot change. */
 @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "Only root can give files away")
@@ -85,6 +86,15 @@ class DataOwnerIT {
             DataOwner.warnIfRoot(config);
             assertEquals(2, log.lines("Run `chown -R " + SERVICE).size());
         }
+    }
+
+    @Test
+    void formatGivesNewDirectoriesToTheOwnerOfTheirParent() throws IOException {
+        giveAllToTheService();
+        var format = List.of("format", "-t", "some-id", "-c", file.toString(), "--release-version", "4.0");
+        assertEquals(0, StorageTool.run(format, System.out, System.err));
+        assertTrue(Files.exists(home.resolve("disks/two/meta.properties")));
+        assertEquals(List.of(), ofOthers());
     }
 
     @Test

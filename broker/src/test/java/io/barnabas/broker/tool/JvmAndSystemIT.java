@@ -120,6 +120,12 @@ class JvmAndSystemIT {
         assertServes("-Duser.language=tr -Duser.country=TR -Djava.io.tmpdir=" + dir.resolve("missing"));
     }
 
+    @Test
+    @Tag("slow")
+    void namesOfFilesAndTheLogHaveLatinDigitsInArabic() throws Exception {
+        assertServes("-Duser.language=ar -Duser.country=EG");
+    }
+
     private void assertServes(String options) throws Exception {
         var environment = Map.of("JAVA_TOOL_OPTIONS", options);
         try {

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
+import org.testcontainers.utility.DockerImageName;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** The containers of a Compose file in docs/examples, with the image under test. Closing removes their volumes too. */
+/** The containers of a Compose file in docs/examples. Closing removes their volumes too. */
 final class Compose implements AutoCloseable {
     static final Path EXAMPLES = Images.PROJECT.resolve("docs/examples");
 
@@ -26,8 +28,8 @@ final class Compose implements AutoCloseable {
     private record Answer(int code, String text) {}
 
     /** Skips the test if Compose is not installed. */
-    Compose(String file) throws Exception {
-        image = Images.barnabas().asCanonicalNameString();
+    Compose(String file, DockerImageName imageName) throws Exception {
+        image = imageName.asCanonicalNameString();
         var program = program();
         assumeTrue(!program.isEmpty(), "Neither docker compose nor docker-compose is installed");
         project = with(
@@ -79,11 +81,16 @@ final class Compose implements AutoCloseable {
         await(service + " is healthy", () -> answer(health).text.equals("healthy"));
     }
 
+    void awaitLog(String service, String text) throws Exception {
+        var log = List.of("docker", "logs", container(service));
+        await(service + " has logged " + text, () -> answer(log).text.contains(text));
+    }
+
     static void await(String what, Callable<Boolean> condition) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_S);
         while (!condition.call()) {
             assertTrue(System.nanoTime() < deadline, () -> "Not true after " + DEADLINE_S + " s: " + what);
-            TimeUnit.MILLISECONDS.sleep(100);
+            TimeUnit.MILLISECONDS.sleep(250);
         }
     }
 

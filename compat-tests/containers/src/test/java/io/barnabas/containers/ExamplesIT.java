@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ExamplesIT {
     @Test
     void theComposeFileStartsABrokerThatBecomesHealthy() throws Exception {
-        try (var compose = new Compose("docker-compose.yml")) {
+        try (var compose = new Compose("docker-compose.yml", Images.barnabas())) {
             compose.run("up", "-d");
             compose.awaitHealthy("kafka");
             try (var admin = Admin.create(Map.of("bootstrap.servers", "localhost:9092"))) {

@@ -32,11 +32,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Apache Kafka's console producer and consumer move a text through the example with three nodes, while each container
  * is recreated. {@code -Dtext.file=FILE} names the text, by default the sources of the broker. {@code -Dtext.mb=N}
- * takes only its first megabytes.
+ * takes only its first megabytes. {@code -Dpeer=APACHE_KAFKA} runs Apache Kafka in the containers.
  */
 class RecreatedContainersIT {
     private static final List<String> SERVICES = List.of("kafka-1", "kafka-2", "kafka-3");
     private static final String SERVERS = "localhost:19091,localhost:19092,localhost:19093";
+    private static final boolean IS_KAFKA = "APACHE_KAFKA".equals(System.getProperty("peer"));
     private static final String TOPIC = "text";
     private static final int PARTITIONS = 6;
     private static final long CLIENT_DEADLINE_S = 300;
@@ -54,10 +55,10 @@ class RecreatedContainersIT {
     @Test
     void nothingIsLostOrDoubled() throws Exception {
         var lines = text();
-        try (var compose = new Compose("docker-compose-three-nodes.yml");
-                var admin = Admin.create(Map.of("bootstrap.servers", SERVERS))) {
+        var image = IS_KAFKA ? Images.apacheKafka() : Images.barnabas();
+        try (var compose = new Compose("docker-compose-three-nodes.yml", image)) {
             compose.run("up", "-d");
-            try {
+            try (var admin = connectWhenStarted(compose)) {
                 move(lines, compose, admin);
                 assertEquals(lines.size(), storedRecords(admin), "records in the topic");
             } catch (Exception | AssertionError e) {
@@ -68,10 +69,21 @@ class RecreatedContainersIT {
                 throw e;
             }
             assertSameLines(lines, read(dir.resolve("consumer.out")));
-            for (var service : SERVICES) {
-                compose.awaitHealthy(service);
+            // Our image of Apache Kafka lacks the script of the health check.
+            if (!IS_KAFKA) {
+                for (var service : SERVICES) {
+                    compose.awaitHealthy(service);
+                }
             }
         }
+    }
+
+    /** A client that connects earlier may run into its time limit on a busy machine. */
+    private static Admin connectWhenStarted(Compose compose) throws Exception {
+        for (var service : SERVICES) {
+            compose.awaitLog(service, "Kafka Server started");
+        }
+        return Admin.create(Map.of("bootstrap.servers", SERVERS));
     }
 
     private void move(List<String> lines, Compose compose, Admin admin) throws Exception {
