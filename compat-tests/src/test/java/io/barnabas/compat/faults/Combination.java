@@ -8,20 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+
+import static io.barnabas.compat.faults.Scene.RECOVERY;
 
 /** One fault on one target, while clients of all kinds work. A row of the table. */
 record Combination(Fault fault, Target target) {
-    private static final Duration FAULT = Duration.ofSeconds(5);
-    private static final Duration RECOVERY = Duration.ofSeconds(60);
-    private static final int STEPS = 10;
-
     static List<Combination> all() {
         var all = new ArrayList<Combination>();
-        for (var fault : Fault.values()) {
+        for (var fault : Fault.all()) {
             for (var target : Target.values()) {
-                if (fault != Fault.FAILING_DISK || target != Target.TWO) {
+                if (fault.suits(target)) {
                     all.add(new Combination(fault, target));
                 }
             }
@@ -74,7 +71,8 @@ record Combination(Fault fault, Target target) {
         workloads.values().forEach(Workload::start);
         readers.forEach(Reader::start);
         try {
-            strike(nodes, roles.victims(), workloads);
+            strike(new Scene(
+                    nodes, target, roles.victims().stream().map(nodes::node).toList(), workloads));
             return judge(nodes, workloads, readers);
         } finally {
             workloads.values().forEach(Workload::stop);
@@ -82,29 +80,13 @@ record Combination(Fault fault, Target target) {
         }
     }
 
-    private void strike(Nodes nodes, Set<Integer> victims, Map<String, Workload> workloads) throws Exception {
-        awaitSteps(workloads);
-        workloads.values().forEach(workload -> workload.history.forgetPauses());
-        for (int victim : victims) {
-            fault.strike(nodes.node(victim), target);
-        }
-        TimeUnit.MILLISECONDS.sleep(FAULT.toMillis());
-        for (int victim : victims) {
-            fault.mend(nodes.node(victim));
-        }
-        awaitSteps(workloads);
-        nodes.awaitInSync(RECOVERY);
-        awaitSteps(workloads);
-    }
-
-    private static void awaitSteps(Map<String, Workload> workloads) throws Exception {
-        for (var workload : workloads.entrySet()) {
-            long before = workload.getValue().history.steps();
-            Nodes.await("progress of " + workload.getKey(), RECOVERY, () -> {
-                long steps = workload.getValue().history.steps() - before;
-                return steps >= STEPS ? Optional.empty() : Optional.of(steps + " steps");
-            });
-        }
+    private void strike(Scene scene) throws Exception {
+        scene.awaitSteps();
+        scene.workloads().values().forEach(workload -> workload.history.forgetPauses());
+        fault.cause(scene);
+        scene.awaitSteps();
+        scene.nodes().awaitInSync(RECOVERY);
+        scene.awaitSteps();
     }
 
     private static Map<String, Verdict> judge(Nodes nodes, Map<String, Workload> workloads, List<Reader> readers)

@@ -5,7 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A small file system in a file. It can be full, fail, and be replaced. */
+/** A small file system in a file. It can be full, fail, be replaced, and go back to an earlier state. */
 final class Disk {
     private static final long SIZE_BYTES = 256L << 20;
 
@@ -68,6 +68,26 @@ final class Disk {
         eject();
         insert();
         failed = false;
+    }
+
+    /** Copies the log directory. Nobody may write to it meanwhile. */
+    void backUp() throws IOException {
+        Shell.run("cp -a --sparse=always " + logDir() + " " + backup());
+    }
+
+    /** Exchanges the log directory and its copy. No process may use them. */
+    void swapWithBackup() throws IOException {
+        var between = Files.move(logDir(), dir.resolve("between"));
+        Files.move(backup(), logDir());
+        Files.move(between, backup());
+    }
+
+    void deleteBackup() throws IOException {
+        Shell.run("rm -r " + backup());
+    }
+
+    private Path backup() {
+        return dir.resolve("backup");
     }
 
     void eject() throws IOException {

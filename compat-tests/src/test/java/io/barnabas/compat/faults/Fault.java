@@ -1,125 +1,26 @@
 package io.barnabas.compat.faults;
 
-import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
-/** A fault of a node, and how an operator repairs it. */
-enum Fault {
-    KILL("SIGKILL") {
-        @Override
-        void strike(Node node, Target target) throws IOException {
-            node.kill();
-        }
-
-        @Override
-        void mend(Node node) throws IOException {
-            node.start();
-        }
-    },
-
-    PAUSE("SIGSTOP") {
-        @Override
-        void strike(Node node, Target target) throws IOException {
-            node.pause();
-        }
-
-        @Override
-        void mend(Node node) throws IOException {
-            node.resume();
-        }
-    },
-
-    /** The node and the other nodes cannot reach each other. Clients can reach all of them. */
-    CUT("cut both ways") {
-        @Override
-        void strike(Node node, Target target) throws IOException {
-            node.loseWhatIsSent(false);
-            for (var other : node.others()) {
-                other.loseWhatIsSentTo(node.id());
-            }
-        }
-
-        @Override
-        void mend(Node node) throws IOException {
-            node.loseNothing();
-            for (var other : node.others()) {
-                other.loseNothing();
-            }
-        }
-    },
-
-    /** The node receives messages of the others, but its own messages are lost. */
-    MUTE("cut one way") {
-        @Override
-        void strike(Node node, Target target) throws IOException {
-            node.loseWhatIsSent(true);
-        }
-
-        @Override
-        void mend(Node node) throws IOException {
-            node.loseNothing();
-        }
-    },
-
-    FULL_DISK("full disk") {
-        @Override
-        void strike(Node node, Target target) throws IOException {
-            for (var disk : node.disks()) {
-                disk.fill();
-            }
-        }
-
-        @Override
-        void mend(Node node) throws IOException {
-            for (var disk : node.disks()) {
-                disk.free();
-            }
-        }
-    },
-
-    /** One of two disks fails. The node continues with the other one, unless the metadata was on the failed one. */
-    FAILING_DISK("failing disk") {
-        @Override
-        void strike(Node node, Target target) throws IOException {
-            node.disk(failing(target)).fail();
-        }
-
-        @Override
-        void mend(Node node) throws IOException {
-            node.stop();
-            node.replaceDisks();
-            node.start();
-        }
-
-        private static int failing(Target target) {
-            return target == Target.CONTROLLER ? 0 : 1;
-        }
-    },
-
-    RESTART("clean restart") {
-        @Override
-        void strike(Node node, Target target) throws IOException {
-            node.terminate();
-        }
-
-        @Override
-        void mend(Node node) throws IOException {
-            node.awaitEnd();
-            node.start();
-        }
-    };
-
-    private final String title;
-
-    Fault(String title) {
-        this.title = title;
+/** Something that happens to a cluster while its clients work. Its {@code toString} is its name in the table. */
+interface Fault {
+    /** Faults with the same setup follow each other, so that they share a cluster. */
+    static List<Fault> all() {
+        var all = new ArrayList<Fault>(List.of(NodeFault.values()));
+        all.add(new OldVolume());
+        all.addAll(List.of(AddressChange.values()));
+        all.add(new ConnectionLimit());
+        all.add(new ProxyRestart());
+        return all;
     }
 
-    abstract void strike(Node node, Target target) throws IOException;
+    boolean suits(Target target);
 
-    abstract void mend(Node node) throws IOException;
-
-    @Override
-    public String toString() {
-        return title;
+    default Setup setup() {
+        return Setup.PLAIN;
     }
+
+    /** Causes the fault and repairs it. Throws an exception if the cluster does something wrong meanwhile. */
+    void cause(Scene scene) throws Exception;
 }

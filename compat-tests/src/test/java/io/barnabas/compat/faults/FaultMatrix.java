@@ -19,7 +19,7 @@ import io.barnabas.compat.programs.InThisJvm;
  * write and read, and checks the results. It needs its own namespaces for network, mounts and processes.
  */
 public final class FaultMatrix {
-    private static final String ROW = "%-14s %-12s %s%n";
+    private static final String ROW = "%-17s %-12s %s%n";
     private static final Duration START = Duration.ofSeconds(60);
     private static final int MOST_NOTES = 5;
 
@@ -38,6 +38,8 @@ public final class FaultMatrix {
 
     /** Arguments: {@code --again}, and words; only combinations with one of the words in their name are run. */
     public static void main(String[] args) throws Exception {
+        var home = Files.createTempDirectory("barnabas-faults");
+        HostsFile.useInThisJvm(home.resolve("hosts"));
         InThisJvm.quiet();
         var words = new ArrayList<>(List.of(args));
         boolean again = words.remove("--again");
@@ -46,6 +48,7 @@ public final class FaultMatrix {
                 .toList();
         if (selected.isEmpty()) {
             System.err.println("faults: No combination has one of these words in its name: " + words);
+            Files.delete(home);
             System.exit(2);
         }
         var results = Files.createDirectories(Path.of(System.getProperty("faults.results", "target/faults")));
@@ -53,10 +56,9 @@ public final class FaultMatrix {
         if (again) {
             passed.forget();
         }
-        var home = Files.createTempDirectory("barnabas-faults");
         int exitCode = 1;
         try {
-            Node.makeNetwork();
+            Network.make();
             exitCode = new FaultMatrix(home, results, passed).run(selected) == 0 ? 0 : 1;
             Shell.run("rm -rf --one-file-system " + home);
         } catch (Exception | Error e) {
@@ -95,8 +97,10 @@ public final class FaultMatrix {
         long began = System.nanoTime();
         Map<String, Combination.Verdict> verdicts;
         try {
-            if (nodes == null) {
-                startCluster();
+            var setup = combination.fault().setup();
+            if (nodes == null || nodes.setup() != setup) {
+                closeCluster();
+                startCluster(setup);
             }
             nodes.electPreferredLeaders();
             verdicts = combination.run(nodes, "run" + began);
@@ -129,8 +133,8 @@ public final class FaultMatrix {
     }
 
     /** Starts the cluster, and creates the topics of the coordinators with a first transaction. */
-    private void startCluster() throws Exception {
-        nodes = new Nodes(product, home.resolve("cluster-" + ++startedClusters));
+    private void startCluster(Setup setup) throws Exception {
+        nodes = new Nodes(product, home.resolve("cluster-" + ++startedClusters), setup);
         nodes.create("warm-up", Workload.PARTITIONS, List.of(1, 2, 3));
         var workload = new TransactionalWorkload(nodes.bootstrapServers(), "warm-up", "warm-up", "warm-up");
         workload.start();

@@ -12,13 +12,12 @@ import io.barnabas.compat.cluster.Product;
 
 /** A node of the cluster: a broker and controller in a process, with its own network namespace and two disks. */
 final class Node implements AutoCloseable {
-    private static final String NETWORK = "10.77.0.";
+    static final int PORT = 9092;
+    static final int CONTROLLER_PORT = 9093;
+
     /** No node has this address, so everything sent to it is lost without an error. */
     private static final String NOWHERE = "02:00:00:00:00:ff";
 
-    private static final int CLIENTS_HOST = 254;
-    private static final int PORT = 9092;
-    private static final int CONTROLLER_PORT = 9093;
     private static final long STOP_SECONDS = 60;
 
     private final int id;
@@ -32,6 +31,10 @@ final class Node implements AutoCloseable {
      */
     private final Process namespace;
 
+    private final HostsFile hosts;
+    private final List<Proxy> proxies = new ArrayList<>();
+
+    private int host;
     private Process broker;
     private List<Node> others = List.of();
 
@@ -40,6 +43,7 @@ final class Node implements AutoCloseable {
         this.nodes = nodes;
         this.product = product;
         this.home = Files.createDirectories(home);
+        hosts = new HostsFile(home.resolve("hosts"));
         namespace = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo && exec cat").start();
         namespace.getInputStream().read();
         plugIn();
@@ -49,20 +53,31 @@ final class Node implements AutoCloseable {
         configure(settings);
     }
 
-    /** Creates the bridge between the nodes and the clients, which run in this JVM. */
-    static void makeNetwork() throws IOException {
-        Shell.run("ip link set lo up");
-        Shell.run("ip link add hub type bridge");
-        Shell.run("ip addr add " + NETWORK + CLIENTS_HOST + "/24 dev hub");
-        Shell.run("ip link set hub up");
-    }
-
     private void plugIn() throws IOException {
         Shell.run("ip link add node" + id + " type veth peer name eth0 netns " + namespace.pid());
         Shell.run("ip link set node" + id + " master hub up");
         inside("ip link set lo up");
-        inside("ip addr add " + host(id) + "/24 dev eth0");
+        moveTo(id);
         inside("ip link set eth0 up");
+    }
+
+    /** Gives the node another address. Nobody knows it yet. Precondition: the node is not running. */
+    void moveTo(int newHost) throws IOException {
+        host = newHost;
+        inside("ip -4 addr flush dev eth0");
+        inside("ip link set eth0 address " + Network.hardwareAddress(host));
+        inside("ip addr add " + ip() + "/24 dev eth0");
+    }
+
+    /** Starts a proxy for each listener. The node's name then stands for their address. */
+    void addProxies() throws IOException {
+        for (int port : List.of(PORT, CONTROLLER_PORT)) {
+            proxies.add(new Proxy(Network.proxyIp(id), ip(), port));
+        }
+    }
+
+    List<Proxy> proxies() {
+        return proxies;
     }
 
     private void inside(String command) throws IOException {
@@ -72,13 +87,14 @@ final class Node implements AutoCloseable {
     private void configure(Map<String, String> settings) throws IOException {
         var voters = new ArrayList<String>();
         for (int voter = 1; voter <= nodes; voter++) {
-            voters.add(voter + "@" + host(voter) + ":" + CONTROLLER_PORT);
+            voters.add(voter + "@" + name(voter) + ":" + CONTROLLER_PORT);
         }
         var lines = new ArrayList<>(List.of(
                 "process.roles=broker,controller",
                 "node.id=" + id,
                 "controller.quorum.voters=" + String.join(",", voters),
-                "listeners=PLAINTEXT://" + address() + ",CONTROLLER://" + host(id) + ":" + CONTROLLER_PORT,
+                "listeners=PLAINTEXT://:" + PORT + ",CONTROLLER://:" + CONTROLLER_PORT,
+                "advertised.listeners=PLAINTEXT://" + address() + ",CONTROLLER://" + name() + ":" + CONTROLLER_PORT,
                 "controller.listener.names=CONTROLLER",
                 "log.dirs=" + disks.get(0).logDir() + "," + disks.get(1).logDir()));
         settings.forEach((key, value) -> lines.add(key + "=" + value));
@@ -115,12 +131,35 @@ final class Node implements AutoCloseable {
         others = cluster.stream().filter(node -> node != this).toList();
     }
 
-    private static String host(int node) {
-        return NETWORK + node;
+    private static String name(int node) {
+        return "node-" + node;
+    }
+
+    String name() {
+        return name(id);
+    }
+
+    /** The last part of the IP address. */
+    int host() {
+        return host;
+    }
+
+    String ip() {
+        return Network.ip(host);
+    }
+
+    /** The address for which the node's name stands. */
+    String advertisedIp() {
+        return proxies.isEmpty() ? ip() : Network.proxyIp(id);
     }
 
     String address() {
-        return host(id) + ":" + PORT;
+        return name() + ":" + PORT;
+    }
+
+    /** Where this node looks up names. */
+    HostsFile hosts() {
+        return hosts;
     }
 
     Path output() {
@@ -136,7 +175,7 @@ final class Node implements AutoCloseable {
     }
 
     void start() throws IOException {
-        var command = product.command(configFile(), List.of("-Xmx256m"), true);
+        var command = product.command(configFile(), List.of("-Xmx256m", hosts.jvmOption()), true);
         command.command().addAll(0, List.of("nsenter", "-n", "-t", Long.toString(namespace.pid())));
         command.environment().put("LOG_DIR", home.resolve("logs").toString());
         broker = command.redirectErrorStream(true)
@@ -180,18 +219,21 @@ final class Node implements AutoCloseable {
 
     /** Drops everything that this node sends to the other nodes and, if {@code clientsToo}, to the clients. */
     void loseWhatIsSent(boolean clientsToo) throws IOException {
-        for (int other = 1; other <= nodes; other++) {
-            if (other != id) {
-                loseWhatIsSentTo(other);
-            }
+        for (var other : others) {
+            loseWhatIsSentTo(other.ip());
         }
         if (clientsToo) {
-            loseWhatIsSentTo(CLIENTS_HOST);
+            loseWhatIsSentTo(Network.CLIENTS);
         }
     }
 
-    void loseWhatIsSentTo(int host) throws IOException {
-        inside("ip neigh replace " + host(host) + " lladdr " + NOWHERE + " dev eth0 nud permanent");
+    void loseWhatIsSentTo(String ip) throws IOException {
+        inside("ip neigh replace " + ip + " lladdr " + NOWHERE + " dev eth0 nud permanent");
+    }
+
+    /** Ends {@link #loseWhatIsSentTo} for one address. */
+    void deliverTo(String ip) throws IOException {
+        inside("ip neigh del " + ip + " dev eth0");
     }
 
     /** Delivers everything again that this node sends. */
@@ -211,6 +253,9 @@ final class Node implements AutoCloseable {
     public void close() throws IOException {
         if (isRunning()) {
             kill();
+        }
+        for (var proxy : proxies) {
+            proxy.stop();
         }
         Shell.run("ip link del node" + id);
         namespace.destroyForcibly();

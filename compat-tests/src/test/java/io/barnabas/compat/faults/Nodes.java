@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -47,14 +49,23 @@ final class Nodes implements AutoCloseable {
             Map.entry("log.segment.delete.delay.ms", "1000"));
 
     private final List<Node> nodes = new ArrayList<>();
+    private final Setup setup;
     private final Admin admin;
 
-    Nodes(Product product, Path home) throws Exception {
+    Nodes(Product product, Path home, Setup setup) throws Exception {
+        this.setup = setup;
+        var settings = new HashMap<>(SETTINGS);
+        settings.putAll(setup.settings());
         for (int id = 1; id <= COUNT; id++) {
-            nodes.add(new Node(product, id, COUNT, home.resolve("node-" + id), SETTINGS));
+            nodes.add(new Node(product, id, COUNT, home.resolve("node-" + id), settings));
+            if (setup == Setup.PROXIES) {
+                node(id).addProxies();
+            }
         }
+        HostsFile.ofClients().write(nodes);
         for (var node : nodes) {
             node.meet(nodes);
+            node.hosts().write(nodes);
             node.start();
         }
         admin = Admin.create(Map.of(
@@ -71,6 +82,10 @@ final class Nodes implements AutoCloseable {
                         : Optional.of("missing"));
     }
 
+    Setup setup() {
+        return setup;
+    }
+
     String bootstrapServers() {
         return nodes.stream().map(Node::address).collect(Collectors.joining(","));
     }
@@ -84,7 +99,11 @@ final class Nodes implements AutoCloseable {
     }
 
     int controller() throws Exception {
-        return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        return quorum().leaderId();
+    }
+
+    QuorumInfo quorum() throws Exception {
+        return admin.describeMetadataQuorum().quorumInfo().get();
     }
 
     void create(String topic, int partitions, List<Integer> replicas) throws Exception {
