@@ -124,6 +124,10 @@ public final class Transcript {
                 // Kafka explains only refused records, while Barnabas explains every refusal.
                 masked.put("errorMessage", "*");
             }
+            if (masked.path("errorMessage").asText().startsWith("Excessively large number")) {
+                // After Kafka's sentence, Barnabas names the limit.
+                masked.put("errorMessage", masked.get("errorMessage").asText().replaceFirst(" It asks for .*", ""));
+            }
             return masked;
         }
         if (node instanceof ArrayNode array) {
