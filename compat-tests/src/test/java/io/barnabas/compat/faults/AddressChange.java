@@ -54,7 +54,8 @@ enum AddressChange implements Fault {
         for (var victim : scene.victims()) {
             victim.hosts().write(all);
         }
-        scene.startVictims();
+        // Two nodes elect each other. One alone gets no metadata until the active controller can reach it.
+        scene.startVictims(scene.target() == Target.TWO ? Node.PORT : Node.CONTROLLER_PORT);
         scene.letItLast();
         for (var bystander : scene.bystanders()) {
             bystander.hosts().write(all);

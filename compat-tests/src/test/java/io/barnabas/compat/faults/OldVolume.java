@@ -26,7 +26,7 @@ final class OldVolume implements Fault {
         if (scene.target() == Target.TWO) {
             runAnotherHistory(scene);
         }
-        scene.startVictims();
+        scene.startVictims(Node.PORT);
         scene.nodes().awaitInSync(Scene.RECOVERY);
         scene.nodes().delete(List.of(LATER_TOPIC));
         for (var victim : scene.victims()) {
@@ -85,7 +85,7 @@ final class OldVolume implements Fault {
             victim.loseWhatIsSentTo(third.ip());
             third.loseWhatIsSentTo(victim.ip());
         }
-        scene.startVictims();
+        scene.startVictims(Node.PORT);
         third.loseNothing();
         for (var victim : scene.victims()) {
             victim.deliverTo(third.ip());

@@ -38,14 +38,14 @@ record Scene(Nodes nodes, Target target, List<Node> victims, Map<String, Workloa
         }
     }
 
-    /** Starts the victims, and waits until they answer clients. */
-    void startVictims() throws Exception {
+    /** Starts the victims, and waits until they answer on a port. */
+    void startVictims(int port) throws Exception {
         for (var victim : victims) {
             victim.start();
         }
         for (var victim : victims) {
             Nodes.await("the start of " + victim, RECOVERY, () -> {
-                try (var probe = Probe.connect(victim, Node.PORT).orElse(null)) {
+                try (var probe = Probe.connect(victim, port).orElse(null)) {
                     return probe != null
                             ? Optional.empty()
                             : Optional.of(victim.isRunning() ? "it does not answer" : "its process has ended");
