@@ -48,6 +48,7 @@ import io.barnabas.broker.partition.Moves;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.replication.IntendedLeader;
 import io.barnabas.broker.replication.ReplicaFetchSettings;
 import io.barnabas.broker.replication.ReplicaFetchers;
 import io.barnabas.broker.replication.ReplicationThrottle;
@@ -169,7 +170,7 @@ public final class BrokerServer implements AutoCloseable {
         leaderThrottle = new ReplicationThrottle(clock);
         replication = parts.add(new ReplicaFetchers(
                 ReplicaFetchSettings.of(config, () -> lifecycle.epoch()),
-                peers,
+                new IntendedLeader(peers, metadata::image),
                 broker -> activeEpochOf(broker, metadata.image()),
                 request -> controller.ask(request).thenApply(ControllerChannel.Answer::response),
                 timer,

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.barnabas.broker.history.Nodes.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -207,6 +208,36 @@ class LostMetadataIT {
                 .isEmpty());
         assertTrue(strayRecords(OTHER, "orders").contains("only on the other broker"));
         assertEquals(List.of("first", "second"), nodes.read(OTHER, "orders", 2));
+    }
+
+    @Test
+    @Tag("slow")
+    void aFollowerDoesNotTruncateForALeaderFromTheBackup() throws Exception {
+        nodes.start(CONTROLLER, BROKER, OTHER);
+        nodes.create("orders", BROKER, OTHER);
+        nodes.write(BROKER, "orders", "first");
+        nodes.stop(OTHER, BROKER, CONTROLLER);
+        nodes.save(CONTROLLER, "backup");
+        nodes.save(BROKER, "backup");
+        nodes.start(CONTROLLER, BROKER, OTHER);
+        nodes.write(BROKER, "orders", "after the backup");
+        var segment = nodes.volume(OTHER).resolve("orders-0/00000000000000000000.log");
+        await("the follower", () -> Files.readString(segment, StandardCharsets.ISO_8859_1)
+                .contains("after the backup"));
+        var records = Files.readAllBytes(segment);
+
+        // The follower does not find the restored controller. Its leader has the same address and epoch as before.
+        nodes.stop(CONTROLLER, BROKER);
+        nodes.restore(CONTROLLER, "backup");
+        nodes.restore(BROKER, "backup");
+        nodes.moveController(CONTROLLER);
+        nodes.start(CONTROLLER, BROKER);
+
+        await(
+                "the follower's request",
+                () -> Files.size(segment) < records.length
+                        || !log.lines("for another process").isEmpty());
+        assertArrayEquals(records, Files.readAllBytes(segment));
     }
 
     @Test

@@ -38,6 +38,7 @@ final class Nodes implements AutoCloseable {
     private final Map<Integer, String> roles;
     private final String clusterId = Uuid.random().toString();
     private final Map<Integer, Integer> controllerPorts = new TreeMap<>();
+    private final Map<Integer, Integer> brokerPorts = new TreeMap<>();
     private final Map<Integer, CompletableFuture<Broker>> running = new TreeMap<>();
     private final Map<Integer, Boolean> fatal = new ConcurrentHashMap<>();
     private final Map<String, String> overrides = new HashMap<>();
@@ -50,6 +51,7 @@ final class Nodes implements AutoCloseable {
             if (roles.get(id).contains("controller")) {
                 controllerPorts.put(id, FreePorts.take(1).get(0));
             }
+            brokerPorts.put(id, FreePorts.take(1).get(0));
             empty(id);
         }
     }
@@ -57,6 +59,11 @@ final class Nodes implements AutoCloseable {
     /** Applies to the nodes that start from now on. */
     void set(String key, String value) {
         overrides.put(key, value);
+    }
+
+    /** Gives a controller another port, which only the nodes know that start from now on. */
+    void moveController(int id) {
+        controllerPorts.put(id, FreePorts.take(1).get(0));
     }
 
     Path volume(int id) {
@@ -133,7 +140,7 @@ final class Nodes implements AutoCloseable {
     private BrokerConfig config(int id) {
         var listeners = new ArrayList<String>();
         if (roles.get(id).contains("broker")) {
-            listeners.add("PLAINTEXT://127.0.0.1:0");
+            listeners.add("PLAINTEXT://127.0.0.1:" + brokerPorts.get(id));
         }
         if (controllerPorts.containsKey(id)) {
             listeners.add("CONTROLLER://127.0.0.1:" + controllerPorts.get(id));

@@ -1,9 +1,11 @@
 package io.barnabas.broker.handler.data;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.Access;
@@ -14,6 +16,7 @@ import io.barnabas.broker.handler.Ordering;
 import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.replication.IntendedLeader;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
@@ -22,6 +25,8 @@ import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * API 1 · Fetch · v4–18.
@@ -40,6 +45,9 @@ import io.barnabas.storage.runtime.Clock;
  * cut off the last one.
  */
 public final class FetchHandler implements Handler<FetchRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchHandler.class);
+
+    private final AtomicBoolean hasRefused = new AtomicBoolean();
     private final Partitions partitions;
     private final FetchReader reader;
     private final FetchSessions sessions;
@@ -89,6 +97,9 @@ public final class FetchHandler implements Handler<FetchRequest> {
 
     @Override
     public CompletionStage<FetchResponse> handle(RequestContext context, FetchRequest request) {
+        if (IntendedLeader.isOther(request, cluster.brokerId(), cluster.image())) {
+            return CompletableFuture.completedFuture(refuse(request));
+        }
         short version = context.apiVersion();
         var scope = FetchScope.of(request, version, sessions, clock.nowMs());
         int most = Math.min(request.maxBytes(), maxBytes);
@@ -105,6 +116,16 @@ public final class FetchHandler implements Handler<FetchRequest> {
         }
         call.start(timer);
         return call.answer();
+    }
+
+    private FetchResponse refuse(FetchRequest request) {
+        if (!hasRefused.getAndSet(true)) {
+            LOG.info(
+                    "Broker {} sends Fetch requests for another process of this broker. They are refused until it has the"
+                            + " metadata with this one",
+                    request.replicaState().replicaId());
+        }
+        return new FetchResponse().errorCode(ErrorCode.STALE_BROKER_EPOCH.code());
     }
 
     /**

@@ -1,0 +1,51 @@
+package io.barnabas.broker.replication;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.peer.Lane;
+import io.barnabas.broker.peer.Peers;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.message.FetchRequest;
+import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/**
+ * Names in each Fetch request of a follower the process that it is meant for. A broker that was restored with the
+ * controllers from a backup may lead in the same epoch as in the follower's metadata, and would make the follower
+ * truncate committed records. The name is in the field ClusterId, which other brokers ignore. Any thread.
+ *
+ * @param image the newest committed metadata
+ */
+public record IntendedLeader(Peers peers, Supplier<MetadataImage> image) implements Peers {
+    private static final String PREFIX = "incarnation ";
+
+    /** Whether a request is meant for another process than the one that is registered as this broker. */
+    public static boolean isOther(FetchRequest request, int brokerId, MetadataImage image) {
+        var intended = request.clusterId();
+        return intended != null && intended.startsWith(PREFIX) && !intended.equals(nameOf(brokerId, image));
+    }
+
+    /** Null if the broker is not registered. */
+    private static String nameOf(int brokerId, MetadataImage image) {
+        var broker = image.cluster().broker(brokerId);
+        return broker == null ? null : PREFIX + broker.incarnationId();
+    }
+
+    @Override
+    public CompletionStage<Void> fetch(
+            int nodeId, FetchRequest request, long timeoutMs, Function<FetchResponse, CompletionStage<Void>> use) {
+        return peers.fetch(nodeId, request.clusterId(nameOf(nodeId, image.get())), timeoutMs, use);
+    }
+
+    @Override
+    public <R extends ApiMessage> CompletionStage<R> send(int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
+        return peers.send(nodeId, lane, request, timeoutMs);
+    }
+
+    @Override
+    public void close() {
+        peers.close();
+    }
+}
