@@ -109,6 +109,7 @@ class LostMetadataIT {
 
     @ParameterizedTest
     @EnumSource(Volume.class)
+    @Tag("slow")
     void aRunningBrokerStops(Volume volume) throws Exception {
         writeBeforeAndAfterBackup();
         replaceController(volume);
@@ -122,6 +123,7 @@ class LostMetadataIT {
 
     @ParameterizedTest
     @EnumSource(Volume.class)
+    @Tag("slow")
     void aStoppedBrokerDoesNotStartEvenIfTheOtherHistoryIsLonger(Volume volume) throws Exception {
         writeBeforeAndAfterBackup();
         nodes.stop(BROKER);
@@ -140,6 +142,7 @@ class LostMetadataIT {
     }
 
     @Test
+    @Tag("slow")
     void logsOfAnEarlierReleaseShowAnEmptyController() throws Exception {
         writeBeforeAndAfterBackup();
         nodes.stop(BROKER);
