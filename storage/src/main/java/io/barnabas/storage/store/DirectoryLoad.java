@@ -177,6 +177,8 @@ final class DirectoryLoad {
             var partition = copied.or(() -> PartitionDirectory.parse(name));
             if (name.endsWith(PartitionDirectory.DELETE_SUFFIX)) {
                 deletes.add(directory, List.of(path), clock.nowMs());
+            } else if (name.endsWith(PartitionDirectory.STRAY_SUFFIX)) {
+                LOG.warn("Ignoring directory {}, which was put aside. Delete it if you do not need its records", path);
             } else if (partition.isEmpty()) {
                 LOG.warn("Ignoring directory {}, whose name is not of the form topic-partition", path);
             } else if (partition.get().topic().equals(METADATA_TOPIC)) {
