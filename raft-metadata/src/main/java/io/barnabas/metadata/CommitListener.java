@@ -20,6 +20,11 @@ abstract class CommitListener implements QuorumListener {
     }
 
     @Override
+    public final long knownIndex() {
+        return committed.image().index();
+    }
+
+    @Override
     public final Iterator<byte[]> saveSnapshot() {
         return SnapshotCodec.encode(committed.image());
     }

@@ -142,7 +142,10 @@ public final class MetadataFollower {
     }
 
     private void answered(int controller, MetadataFeedResponse response, Throwable failure) {
-        if (failure != null) {
+        if (!isNeeded.getAsBoolean()) {
+            // A leader sends this node the log now, and the response may be that of a controller with other metadata.
+            ask();
+        } else if (failure != null) {
             LOG.debug("Fetching metadata from controller {} failed", controller, failure);
             switchController(controller);
         } else if (response.errorCode() != ErrorCode.NONE.code()) {

@@ -65,13 +65,15 @@ public final class HistoryCheck {
         return !mismatches.isEmpty();
     }
 
-    private static String refusal(Mismatch mismatch) {
+    private String refusal(Mismatch mismatch) {
+        var given = config.list(ABANDON);
         return "The cluster's metadata has another history than this broker's logs: " + mismatch.directory + " "
                 + mismatch.finding
                 + ". The controllers were formatted again, restored from a backup, or belong to a copy"
                 + " of this cluster. No records were deleted. Give the controllers their newest volumes back, and start"
                 + " this broker again. If those are lost for good, set " + ABANDON + "=" + mismatch.era
-                + ", after reading \"Lost metadata\" in docs/recovery.md.";
+                + ", after reading \"Lost metadata\" in docs/recovery.md."
+                + (given.isEmpty() ? "" : " The key is set, but does not have this id.");
     }
 
     private Optional<Mismatch> mismatch(Path directory) {

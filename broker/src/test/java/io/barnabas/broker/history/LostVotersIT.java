@@ -70,6 +70,35 @@ class LostVotersIT {
         assertEquals(List.of("kept"), nodes.read(2, "orders", 1));
     }
 
+    /** Empty voters of such a quorum fetch the survivor's metadata like brokers, but their logs stay empty. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void emptyVotersOfADynamicQuorumElectOnlyTheSurvivor(boolean withInitialControllers) throws Exception {
+        for (int id = 1; id <= SURVIVOR; id++) {
+            nodes.emptyForDynamicQuorum(id, true);
+        }
+        nodes.start(1, 2, SURVIVOR);
+        writeToSurvivor();
+        nodes.stop(SURVIVOR, 1, 2);
+        nodes.emptyForDynamicQuorum(1, withInitialControllers);
+        nodes.emptyForDynamicQuorum(2, withInitialControllers);
+        int refusals = log.lines("does not vote for").size();
+        int elections = log.lines("is the active controller").size();
+        nodes.launch(SURVIVOR, 1, 2);
+
+        await("both empty voters", () -> log.lines("does not vote for").size() >= refusals + 2);
+        if (withInitialControllers) {
+            await(
+                    "an attempt of an empty voter",
+                    () -> !log.lines("does not stand for election").isEmpty()
+                            || log.lines("is the active controller").size() > elections);
+        }
+        assertEquals(elections, log.lines("is the active controller").size());
+        letEmptyVoterElectSurvivor();
+        assertEquals(List.of("kept"), nodes.read(1, "orders", 1));
+        assertEquals(List.of("kept"), nodes.read(2, "orders", 1));
+    }
+
     @Test
     void theBackupOfOneControllerRestoresTheMetadataOfAll(@TempDir Path backup) throws Exception {
         nodes.start(1, 2, SURVIVOR);

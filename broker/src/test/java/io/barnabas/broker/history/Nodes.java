@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.QuorumVoter;
+import io.barnabas.broker.controlplane.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.RealDisk;
@@ -42,6 +44,7 @@ final class Nodes implements AutoCloseable {
     private final Map<Integer, CompletableFuture<Broker>> running = new TreeMap<>();
     private final Map<Integer, Boolean> fatal = new ConcurrentHashMap<>();
     private final Map<String, String> overrides = new HashMap<>();
+    private boolean isDynamic;
 
     /** @param roles {@code process.roles} by node id */
     Nodes(Path home, Map<Integer, String> roles) throws IOException {
@@ -73,6 +76,16 @@ final class Nodes implements AutoCloseable {
     void empty(int id) throws IOException {
         new RealDisk().deleteRecursively(volume(id));
         DirectoryIdentity.format(volume(id), clusterId, id, Uuid.random());
+    }
+
+    /** Empties a volume, and formats it for a quorum whose voters can change, like all nodes from now on. */
+    void emptyForDynamicQuorum(int id, boolean withInitialControllers) throws IOException {
+        isDynamic = true;
+        empty(id);
+        var voters = controllerPorts.entrySet().stream()
+                .map(voter -> new QuorumVoter(voter.getKey(), "127.0.0.1", voter.getValue()))
+                .toList();
+        InitialVoters.write(config(id), withInitialControllers ? voters : List.of());
     }
 
     void save(int id, String name) throws IOException {
@@ -151,9 +164,9 @@ final class Nodes implements AutoCloseable {
         settings.put("listeners", String.join(",", listeners));
         settings.put("controller.listener.names", "CONTROLLER");
         settings.put(
-                "controller.quorum.voters",
+                isDynamic ? "controller.quorum.bootstrap.servers" : "controller.quorum.voters",
                 controllerPorts.entrySet().stream()
-                        .map(voter -> voter.getKey() + "@127.0.0.1:" + voter.getValue())
+                        .map(voter -> (isDynamic ? "" : voter.getKey() + "@") + "127.0.0.1:" + voter.getValue())
                         .collect(Collectors.joining(",")));
         settings.put("admin.listeners", "");
         settings.put("log.dirs", volume(id).toString());

@@ -165,6 +165,7 @@ public final class JRaftQuorum implements Quorum {
                             config.snapshotAfterBytes(), config.snapshotIntervalMs(), this::snapshotIfThereIsSpace),
                     this::saveCommittedIndex,
                     this::saveCommittedIndexSoon);
+            self.knows(listener::knownIndex);
             boolean isNew = !isKeptIn(config.directory());
             if (!(isNew && config.isAlone())) {
                 self.load(isNew);

@@ -3,6 +3,7 @@ package io.barnabas.metadata.quorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -25,6 +26,11 @@ final class NewVoter {
     private final FileRaftLog log;
     private volatile boolean isCatchingUp;
     private volatile boolean reported;
+    private volatile boolean reportedOwnLog;
+    /** Whether an operator has deleted the file. */
+    private volatile boolean isReleased;
+
+    private volatile LongSupplier knownIndex = () -> 0;
 
     NewVoter(Path directory, FileRaftLog log) {
         this.file = directory.resolve(NAME);
@@ -38,6 +44,36 @@ final class NewVoter {
             DurableFiles.force(file.getParent());
         }
         isCatchingUp = Files.exists(file);
+    }
+
+    /** @param index see {@link QuorumListener#knownIndex} */
+    void knows(LongSupplier index) {
+        knownIndex = index;
+    }
+
+    /**
+     * Whether this node must not send a request for votes. Without a leader, it may have fetched metadata that is not in
+     * its log. As the leader, it would build a new log on top of that.
+     */
+    boolean holdsBack(RequestVoteRequest own) {
+        boolean lacks = lacksCommitted(own);
+        if (lacks && !reportedOwnLog) {
+            reportedOwnLog = true;
+            LOG.warn("This node does not stand for election, because another one has metadata that its own log lacks");
+        }
+        return lacks;
+    }
+
+    private boolean lacksCommitted(RequestVoteRequest candidate) {
+        return candidate.getLastLogIndex() < knownIndex.getAsLong();
+    }
+
+    /**
+     * Whether to grant a pre-vote without asking JRaft. It ignores the pre-votes of nodes that it does not know as
+     * voters, and a node that was formatted to join a quorum knows none.
+     */
+    boolean favours(RequestVoteRequest request) {
+        return isReleased && request.getPreVote() && request.getLastLogIndex() > 0 && log.getLastLogIndex() == 0;
     }
 
     /** Whether this node has not caught up with a leader yet. */
@@ -54,17 +90,19 @@ final class NewVoter {
     boolean refuses(RequestVoteRequest request, boolean isOfNewVoter) {
         if (isCatchingUp && !isOfNewVoter && Files.notExists(file)) {
             LOG.warn("{} was deleted, so this node votes again. Metadata that only lost nodes had is gone", file);
+            isReleased = true;
             isCatchingUp = false;
         }
         if (isCatchingUp == isOfNewVoter) {
-            return false;
+            return lacksCommitted(request);
         }
         if (isCatchingUp && !reported) {
             reported = true;
             LOG.warn(
                     "This node started without metadata and does not vote for {} until it has caught up with an active"
-                            + " controller. If no controller can become active because another node is lost for good, delete"
-                            + " {} while this node runs. Metadata that only the lost node had is then gone",
+                            + " controller. If none becomes active because most controllers have lost their volumes, delete"
+                            + " {} while this node runs. Metadata that only those volumes had is then gone. See \"Most"
+                            + " controllers are lost\" in docs/recovery.md",
                     request.getServerId(),
                     file);
         }

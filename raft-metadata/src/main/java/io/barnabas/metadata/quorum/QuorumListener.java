@@ -12,6 +12,14 @@ public interface QuorumListener {
     /** The next batch was committed. Indexes increase, with gaps for the protocol's own entries. */
     void onCommitted(long index, long term, byte[] recordBatch);
 
+    /**
+     * The newest committed index that the listener knows, also from other sources than this quorum. Any thread may call
+     * this.
+     */
+    default long knownIndex() {
+        return 0;
+    }
+
     /** This node has become the leader. The listener has received everything that was committed before. */
     void onLeaderStart(long term);
 

@@ -23,6 +23,7 @@ import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 
@@ -112,6 +113,9 @@ final class RaftMessageClient implements RpcClient {
     private CompletionStage<byte[]> send(Endpoint endpoint, Object request, long timeoutMs) {
         if (transport == null) {
             return CompletableFuture.failedFuture(new IOException("there is no way to " + endpoint));
+        }
+        if (request instanceof RequestVoteRequest vote && self.holdsBack(vote)) {
+            return CompletableFuture.failedFuture(new IOException("the log of this node lacks committed entries"));
         }
         var frame = RaftMessages.encode(request);
         return transport.send(

@@ -90,6 +90,10 @@ final class RaftMessageServer {
             reply.accept(RaftMessages.encode(vote(false)));
             return;
         }
+        if (message instanceof RequestVoteRequest vote && self.favours(vote)) {
+            reply.accept(RaftMessages.encode(vote(true)));
+            return;
+        }
         if (message instanceof AppendEntriesRequest append) {
             committed.protectFrom(append);
         }
