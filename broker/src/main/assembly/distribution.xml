@@ -35,6 +35,7 @@
         <include>metrics.md</include>
         <include>migration.md</include>
         <include>operations.md</include>
+        <include>performance.md</include>
         <include>recovery.md</include>
         <include>tools.md</include>
         <include>web-page.md</include>
