@@ -23,7 +23,9 @@
     <module>wire-protocol</module>
     <module>storage</module>
     <module>raft-metadata</module>
+    <module>broker/client</module>
     <module>broker</module>
+    <module>broker/tools</module>
     <module>broker/junit</module>
     <module>compat-tests</module>
   </modules>
@@ -64,6 +66,7 @@
     <jackson.version>2.22.3</jackson.version>
 
     <junit.version>5.14.1</junit.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.4.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <selenium.version>4.54.0</selenium.version>
@@ -109,6 +112,16 @@
       <dependency>
         <groupId>io.barnabas</groupId>
         <artifactId>broker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>broker-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>broker-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -284,6 +297,12 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>${awaitility.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -14,14 +14,14 @@
   <artifactId>broker</artifactId>
   <name>Barnabas broker</name>
 
-  <properties>
-    <maven.build.timestamp.format>yyyyMMddHHmm.ss</maven.build.timestamp.format>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
       <artifactId>wire-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>broker-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.barnabas</groupId>
@@ -64,10 +64,6 @@
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>net.sf.jopt-simple</groupId>
-      <artifactId>jopt-simple</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>
@@ -128,23 +124,18 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Builds target/barnabas-VERSION.tgz and an unpacked copy, which bin/barnabas starts. -->
+        <!-- The tests of the tools start brokers with the helpers of this module's tests. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>distribution</id>
-            <phase>package</phase>
             <goals>
-              <goal>single</goal>
+              <goal>test-jar</goal>
             </goals>
             <configuration>
-              <descriptors>
-                <descriptor>src/main/assembly/distribution.xml</descriptor>
-              </descriptors>
-              <finalName>barnabas-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
+              <includes>
+                <include>io/barnabas/broker/testing/**</include>
+              </includes>
             </configuration>
           </execution>
         </executions>
@@ -168,44 +159,6 @@
                 <argument>${project.version}</argument>
                 <argument>${project.build.outputDirectory}/io/barnabas/broker/build.properties</argument>
               </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Writes the class-data archive for the JDK of this build next to the unpacked jars. -->
-            <id>class-data-archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.build.directory}/barnabas-${project.version}/barnabas-${project.version}/bin/barnabas</executable>
-              <arguments>
-                <argument>archive</argument>
-              </arguments>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-                <KAFKA_HEAP_OPTS />
-                <KAFKA_JVM_PERFORMANCE_OPTS />
-              </environmentVariables>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- bin/barnabas rebuilds if a source is newer than this file. The jars have a fixed time. -->
-            <id>time-of-build</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>touch</executable>
-              <arguments>
-                <argument>-t</argument>
-                <argument>${maven.build.timestamp}</argument>
-                <argument>${project.build.directory}/build-started</argument>
-              </arguments>
-              <environmentVariables>
-                <TZ>UTC0</TZ>
-              </environmentVariables>
             </configuration>
           </execution>
         </executions>

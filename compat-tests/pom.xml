@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
-      <artifactId>broker</artifactId>
+      <artifactId>broker-tools</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

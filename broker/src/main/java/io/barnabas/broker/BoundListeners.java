@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
-import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.network.NetworkServer;

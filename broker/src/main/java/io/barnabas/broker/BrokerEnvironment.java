@@ -6,10 +6,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 
-import io.barnabas.broker.config.HostPort;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
-import io.barnabas.broker.handler.HandlerRegistry;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.Disk;

@@ -3,8 +3,8 @@ package io.barnabas.broker;
 import java.io.IOException;
 import java.util.Map;
 
-import io.barnabas.broker.controlplane.ControllerChannel;
-import io.barnabas.broker.controlplane.NodeIdentity;
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.metadata.controller.CommittedMetadata;
 
 /**

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.NodeConfig;
-import io.barnabas.broker.controlplane.TopicSettings;
+import io.barnabas.broker.controlplane.publisher.TopicSettings;
 import io.barnabas.broker.network.Descriptors;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;

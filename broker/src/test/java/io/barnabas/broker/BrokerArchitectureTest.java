@@ -7,8 +7,6 @@ import io.barnabas.storage.runtime.SystemAccess;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -27,6 +25,12 @@ class BrokerArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("io.barnabas.(**)").should().beFreeOfCycles().check(classes);
+    }
+
+    /** Packages without a cycle can still form a circle of folders. */
+    @Test
+    void firstLevelPackagesHaveNoCycles() {
+        slices().matching("io.barnabas.broker.(*)..").should().beFreeOfCycles().check(classes);
     }
 
     @Test
@@ -72,7 +76,7 @@ class BrokerArchitectureTest {
     void handlersUseNeitherTheNetworkNorFiles() {
         noClasses()
                 .that()
-                .resideInAPackage("..broker.handler..")
+                .resideInAnyPackage("..broker.handler..", "..broker.request..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
@@ -90,22 +94,10 @@ class BrokerArchitectureTest {
                 .resideInAnyPackage(
                         "..broker.network..",
                         "..broker.handler..",
+                        "..broker.request..",
                         "..broker.controlplane..",
                         "..broker.coordinator..",
                         "io.barnabas.metadata..")
-                .check(classes);
-    }
-
-    /** With so few dependencies, the tools start fast and work with any broker. */
-    @Test
-    void commandLineToolsDependOnTheProtocolOnly() {
-        noClasses()
-                .that()
-                .resideInAnyPackage("..tool.client..", "..tool.command..", "..tool.script..", "..tool.terminal..")
-                .should()
-                .dependOnClassesThat(resideInAPackage("io.barnabas..")
-                        .and(resideOutsideOfPackages(
-                                "io.barnabas.protocol..", "io.barnabas.broker.text..", "io.barnabas.broker.tool..")))
                 .check(classes);
     }
 
@@ -149,7 +141,7 @@ class BrokerArchitectureTest {
      *
      * <ul>
      * <li>{@code Main}, {@code Preload}, {@code RealEnvironment}: they provide the real ones
-     * <li>{@code logging}, {@code tool}: they do not take part in the work of a running broker
+     * <li>{@code logging}, {@code client}: they do not take part in the work of a running broker
      *   <li>{@code format}: creates the ids of new log directories, before the broker starts
      *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code ExchangeThreads}, {@code
      *       LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
@@ -162,7 +154,7 @@ class BrokerArchitectureTest {
                 .that()
                 .resideOutsideOfPackages(
                         "..broker.logging..",
-                        "..broker.tool..",
+                        "..broker.client..",
                         "..broker.format..",
                         "..broker.admin..",
                         "..broker.groupview..",

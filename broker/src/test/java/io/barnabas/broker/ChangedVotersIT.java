@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.controlplane.FirstQuorum;
+import io.barnabas.broker.controlplane.quorum.FirstQuorum;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestNodes;

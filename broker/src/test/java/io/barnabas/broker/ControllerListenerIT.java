@@ -8,9 +8,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.controlplane.NodeIdentity;
-import io.barnabas.broker.handler.Authorizer;
+import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
+import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;

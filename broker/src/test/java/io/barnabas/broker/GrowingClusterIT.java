@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.controlplane.InitialVoters;
+import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.testing.TestCluster;

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.config.HostPort;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.network.ListenFailure;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.AdminEndpoint;

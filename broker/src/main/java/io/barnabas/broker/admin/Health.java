@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
-import io.barnabas.broker.controlplane.BrokerLifecycle;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.lifecycle.BrokerLifecycle;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.protocol.TopicPartition;

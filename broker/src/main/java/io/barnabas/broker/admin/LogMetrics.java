@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-import io.barnabas.broker.controlplane.Compaction;
+import io.barnabas.broker.controlplane.publisher.Compaction;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.Family;

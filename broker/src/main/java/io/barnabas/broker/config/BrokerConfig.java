@@ -17,6 +17,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.storage.file.FileFailure;
 
 /**

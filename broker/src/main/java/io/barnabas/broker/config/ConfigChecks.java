@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.client.HostPort;
+
 /** Checks a whole server.properties, and collects the warnings for its author. */
 final class ConfigChecks {
     static final String EXAMPLE = "config/server.properties shows what a node needs.";

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.client.HostPort;
+
 /**
  * A condition that a parsed value must satisfy beyond its type. Read from the constraint column of the config table.
  * Immutable, any thread.

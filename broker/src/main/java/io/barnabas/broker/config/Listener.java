@@ -3,6 +3,8 @@ package io.barnabas.broker.config;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
+import io.barnabas.broker.client.HostPort;
+
 /**
  * One entry of listeners or advertised.listeners.
  *

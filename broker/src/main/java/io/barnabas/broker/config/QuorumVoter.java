@@ -1,5 +1,7 @@
 package io.barnabas.broker.config;
 
+import io.barnabas.broker.client.HostPort;
+
 /** One entry of controller.quorum.voters: {@code id@host:port}. */
 public record QuorumVoter(int id, String host, int port) {
 

@@ -64,7 +64,7 @@ public final class NodeConfig {
         var sentences = new ArrayList<String>();
         DynamicConfigs.flaws(stored, ofOneBroker)
                 .forEach((name, reason) -> sentences.add("The configuration " + name + "="
-                        + ChangeLogger.shown(ResourceType.BROKER, name, stored.get(name)) + " of "
+                        + ShownValues.of(ResourceType.BROKER, name, stored.get(name)) + " of "
                         + (ofOneBroker ? "broker " + nodeId : "all brokers") + " is ignored: " + reason + ". "
                         + DynamicConfigs.valueInsteadOf(config, name)));
         return sentences;

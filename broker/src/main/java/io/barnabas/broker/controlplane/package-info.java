@@ -1,7 +1,5 @@
 /**
- * Connects this broker to the metadata of the cluster: registration and heartbeats, requests to the controller
- * ({@link io.barnabas.broker.controlplane.ControllerChannel}), and the changes that new metadata causes on this broker
- * ({@link io.barnabas.broker.controlplane.PartitionReconciler}). Handlers read the metadata from
- * {@link io.barnabas.broker.controlplane.Cluster}.
+ * Connects this node to the metadata of the cluster. Handlers read the metadata from
+ * {@link io.barnabas.broker.controlplane.Cluster}. The four packages below this one get it, change it and act on it.
  */
 package io.barnabas.broker.controlplane;

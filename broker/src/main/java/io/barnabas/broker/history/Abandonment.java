@@ -3,8 +3,8 @@ package io.barnabas.broker.history;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.controlplane.ControllerChannel;
-import io.barnabas.broker.controlplane.RefusedBrokerException;
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AbandonHistoryRequest;

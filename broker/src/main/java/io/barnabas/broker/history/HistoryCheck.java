@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.controlplane.RefusedBrokerException;
+import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
 import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.History.Position;
 import io.barnabas.metadata.image.MetadataImage;

@@ -92,7 +92,7 @@ public final class ConnectionLimits {
         return memory().maxFrameBytes();
     }
 
-    LongSupplier nanoTime() {
+    public LongSupplier nanoTime() {
         return nanoTime;
     }
 
@@ -120,12 +120,12 @@ public final class ConnectionLimits {
     }
 
     /** The memory for requests of clients. */
-    RequestMemory memory() {
+    public RequestMemory memory() {
         return ofClients.frames();
     }
 
     /** The memory for responses from other nodes. */
-    RequestMemory peerMemory() {
+    public RequestMemory peerMemory() {
         return ofNodes.frames();
     }
 }

@@ -2,9 +2,9 @@ package io.barnabas.broker.network;
 
 import java.util.concurrent.Executor;
 
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.FailureLog;
-import io.barnabas.broker.handler.HandlerRegistry;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.FailureLog;
+import io.barnabas.broker.request.HandlerRegistry;
 import io.netty.channel.Channel;
 
 /**

@@ -3,9 +3,9 @@ package io.barnabas.broker.network;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.handler.CloseConnection;
-import io.barnabas.broker.handler.Ordering;
-import io.barnabas.broker.handler.RequestContext;
+import io.barnabas.broker.request.CloseConnection;
+import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;

@@ -3,13 +3,13 @@ package io.barnabas.broker.network;
 import io.netty.buffer.ByteBuf;
 
 /** The bytes of one request, and the memory that is reserved for them. */
-record Frame(ByteBuf bytes, Reservation memory) {
-    int sizeBytes() {
+public record Frame(ByteBuf bytes, Reservation memory) {
+    public int sizeBytes() {
         return bytes.readableBytes();
     }
 
     /** Releases the bytes. Call it once, when nothing refers to them any more. */
-    void release() {
+    public void release() {
         bytes.release();
         memory.release();
     }

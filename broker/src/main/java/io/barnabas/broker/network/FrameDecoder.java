@@ -23,7 +23,7 @@ import io.netty.channel.ChannelPromise;
  * here, and nothing more is read. The connection is closed if the size is negative or above a limit, or if its frame
  * hardly advances while others wait for the memory.
  */
-final class FrameDecoder extends ChannelDuplexHandler {
+public final class FrameDecoder extends ChannelDuplexHandler {
     static final String MORE_MEMORY = "Raise -Xmx in KAFKA_HEAP_OPTS, or -XX:MaxDirectMemorySize where that is set,";
     /** A frame up to this size never waits for memory. */
     static final int UNCOUNTED_BYTES = 4 << 10;
@@ -64,7 +64,7 @@ final class FrameDecoder extends ChannelDuplexHandler {
     private boolean refused;
 
     /** Receives the reason when a connection is closed because of an invalid frame. */
-    interface Closings {
+    public interface Closings {
         /** @param why a sentence without a full stop, in which "it" is the other side */
         void closing(SocketAddress from, String why);
 
@@ -73,7 +73,7 @@ final class FrameDecoder extends ChannelDuplexHandler {
     }
 
     /** @param takesMore whether the next handler accepts another frame now. If not, it calls {@link #resume} later */
-    FrameDecoder(int maxSizeBytes, RequestMemory memory, BooleanSupplier takesMore, Closings closings) {
+    public FrameDecoder(int maxSizeBytes, RequestMemory memory, BooleanSupplier takesMore, Closings closings) {
         this.maxSizeBytes = maxSizeBytes;
         this.memory = memory;
         this.takesMore = takesMore;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-import io.barnabas.broker.handler.RequestContext;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RequestHeader;
 import io.barnabas.protocol.message.ResponseHeader;
@@ -18,7 +18,7 @@ import io.netty.channel.ChannelHandlerContext;
  * Encodes responses to clients, and requests to other nodes: size, header, body. Records in files are sent directly from
  * the files (sendfile).
  */
-final class FrameEncoder {
+public final class FrameEncoder {
     private static final int FIRST_BYTES = 256;
     /**
      * The largest message that is encoded. The limit depends on the heap, because a message is copied as it grows and
@@ -40,7 +40,8 @@ final class FrameEncoder {
     }
 
     /** Any thread. */
-    static WireWriter request(ApiKey api, short version, int correlationId, String clientId, ApiMessage request) {
+    public static WireWriter request(
+            ApiKey api, short version, int correlationId, String clientId, ApiMessage request) {
         var writer = begin();
         new RequestHeader()
                 .requestApiKey(api.id())
@@ -63,7 +64,7 @@ final class FrameEncoder {
      *
      * @return how many bytes wait in memory, not in files
      */
-    static int write(ChannelHandlerContext context, WireWriter encoded) {
+    public static int write(ChannelHandlerContext context, WireWriter encoded) {
         int queuedBytes = 0;
         List<Chunk> chunks = encoded.chunks();
         for (int i = 0; i < chunks.size(); i++) {

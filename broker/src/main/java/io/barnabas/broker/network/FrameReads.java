@@ -11,14 +11,14 @@ import io.netty.util.UncheckedBooleanSupplier;
  * Chooses the buffer into which a connection's socket is read. If a frame has begun, that is the frame's own buffer,
  * which saves a copy. Otherwise it is a buffer whose size depends on earlier reads. Used on the connection's thread.
  */
-final class FrameReads implements RecvByteBufAllocator {
+public final class FrameReads implements RecvByteBufAllocator {
     /** Netty's default for sockets. It must be set here, because an allocator that is set explicitly gets 1. */
     private static final int READS_A_TURN = 16;
 
     private final RecvByteBufAllocator others = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_A_TURN);
     private final FrameDecoder frames;
 
-    FrameReads(FrameDecoder frames) {
+    public FrameReads(FrameDecoder frames) {
         this.frames = frames;
     }
 

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Closes a connection that sent nothing for {@code connections.max.idle.ms}. A read only stores the time; it does not
  * reschedule the check.
  */
-final class IdleCloser extends ChannelInboundHandlerAdapter {
+public final class IdleCloser extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(IdleCloser.class);
 
     private final long maxIdleNanos;
@@ -22,7 +22,7 @@ final class IdleCloser extends ChannelInboundHandlerAdapter {
     private Future<?> check;
 
     /** @param maxIdleMs negative for never, as in Kafka */
-    IdleCloser(long maxIdleMs, LongSupplier nanoTime) {
+    public IdleCloser(long maxIdleMs, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         maxIdleNanos = TimeUnit.MILLISECONDS.toNanos(maxIdleMs);
     }

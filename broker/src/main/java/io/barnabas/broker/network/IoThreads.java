@@ -113,11 +113,11 @@ public final class IoThreads implements Executor, AutoCloseable {
     }
 
     /** The allocator for the connections of this group. */
-    ByteBufAllocator buffers() {
+    public ByteBufAllocator buffers() {
         return buffers;
     }
 
-    MultiThreadIoEventLoopGroup group() {
+    public MultiThreadIoEventLoopGroup group() {
         return group;
     }
 
@@ -126,7 +126,7 @@ public final class IoThreads implements Executor, AutoCloseable {
     }
 
     /** For connections to other nodes. */
-    Class<? extends Channel> clientChannel() {
+    public Class<? extends Channel> clientChannel() {
         return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.FailureLog;
-import io.barnabas.broker.handler.HandlerRegistry;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.FailureLog;
+import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the sockets between nodes need from the operating system. */
-final class PeerSockets {
+public final class PeerSockets {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSockets.class);
     private static final int IDLE_S = 4;
     private static final int BETWEEN_PROBES_S = 2;
@@ -30,7 +30,7 @@ final class PeerSockets {
      * machine that has lost its power, or a router that has forgotten the connection, closes nothing. The system of the
      * other machine answers the probes, so they do not wake a process, and a paused process keeps its connections.
      */
-    static void detectSilence(Channel channel) {
+    public static void detectSilence(Channel channel) {
         var config = channel.config();
         try {
             config.setOption(ChannelOption.SO_KEEPALIVE, true);
@@ -56,7 +56,7 @@ final class PeerSockets {
      * on the locale, so it is not used. The JDK throws ConnectException only for a refusal and for the system's own
      * timeout, which is longer than ours.
      */
-    static boolean isRefusal(Throwable failure) {
+    public static boolean isRefusal(Throwable failure) {
         if (!(failure instanceof ConnectException) || failure instanceof ConnectTimeoutException) {
             return false;
         }

@@ -1,8 +1,8 @@
 package io.barnabas.broker.network;
 
-import io.barnabas.broker.handler.Declaration;
-import io.barnabas.broker.handler.Handler;
-import io.barnabas.broker.handler.RequestContext;
+import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.WireReader;

@@ -2,10 +2,10 @@ package io.barnabas.broker.network;
 
 import java.nio.ByteBuffer;
 
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.Handler;
-import io.barnabas.broker.handler.HandlerRegistry;
-import io.barnabas.broker.handler.RequestContext;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RequestHeader;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -19,13 +19,14 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  * request: unknown keys, versions out of range, malformed headers and bodies. Only ApiVersions requests of newer
  * versions get a response (KIP-511).
  */
-final class RequestDecoder extends ChannelInboundHandlerAdapter {
+public final class RequestDecoder extends ChannelInboundHandlerAdapter {
     private static final int KEY_AND_VERSION_BYTES = 2 * Short.BYTES;
     /**
      * The most heap that one message may take. Even if every thread handles such a request, whose response may be
      * several times larger, most of the heap remains free.
      */
-    static final long MAX_HEAP_BYTES = Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 32);
+    public static final long MAX_HEAP_BYTES =
+            Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private final HandlerRegistry registry;
     private final Connection connection;

@@ -12,7 +12,7 @@ import java.util.List;
  * @param ordinary only for frames of ordinary size, so that a few huge ones leave room for them
  * @param large for all frames
  */
-record RequestMemory(MemoryPool ordinary, MemoryPool large) {
+public record RequestMemory(MemoryPool ordinary, MemoryPool large) {
     /** Enough for a full request of a producer with Kafka's defaults. */
     private static final int MAX_ORDINARY_BYTES = 2 << 20;
     /** Up to this size, the allocator rounds a buffer up by at most a quarter. */
@@ -24,7 +24,7 @@ record RequestMemory(MemoryPool ordinary, MemoryPool large) {
     }
 
     /** Whether any connection waits for this memory. */
-    boolean isScarce() {
+    public boolean isScarce() {
         return ordinary.isScarce() || large.isScarce();
     }
 
@@ -38,7 +38,7 @@ record RequestMemory(MemoryPool ordinary, MemoryPool large) {
      *
      * @param whenGranted runs on any thread if the reservation had to wait
      */
-    Reservation whole(int frameBytes, Runnable whenGranted) {
+    public Reservation whole(int frameBytes, Runnable whenGranted) {
         long bytes = Math.min(maxFrameBytes(), frameBytes + (frameBytes > MAX_POOLED_BYTES ? 0L : frameBytes / 4));
         boolean isOrdinary = bytes <= Math.min(MAX_ORDINARY_BYTES, ordinary.capacityBytes() / 2);
         if (isOrdinary && ordinary.tryTake(bytes, 0)) {

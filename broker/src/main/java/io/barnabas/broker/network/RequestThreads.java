@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.barnabas.broker.handler.Cost;
+import io.barnabas.broker.request.Cost;
 
 /**
  * The threads {@code request-n}, for requests that may take long. Handlers declare this by their {@link Cost}. All

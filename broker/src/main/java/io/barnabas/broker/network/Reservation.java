@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The memory for one frame. It may have to wait until one of several pools has room. Any thread. */
-final class Reservation implements MemoryPool.Waiter {
+public final class Reservation implements MemoryPool.Waiter {
     /** For a frame that is not counted. */
     static final Reservation NONE = new Reservation(0, new MemoryPool(0));
 

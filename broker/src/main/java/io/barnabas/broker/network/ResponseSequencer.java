@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-import io.barnabas.broker.handler.CloseConnection;
-import io.barnabas.broker.handler.FailureLog;
+import io.barnabas.broker.request.CloseConnection;
+import io.barnabas.broker.request.FailureLog;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;

@@ -2,7 +2,7 @@ package io.barnabas.broker.peer;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.config.HostPort;
+import io.barnabas.broker.client.HostPort;
 
 /**
  * Opens connections that carry no requests. They only show to both ends that the other process is running. Any thread;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.barnabas.broker.tool.client.Client;
-import io.barnabas.broker.tool.client.Topics;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeLogDirsRequest;

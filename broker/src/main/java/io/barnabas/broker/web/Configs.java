@@ -3,8 +3,8 @@ package io.barnabas.broker.web;
 import java.util.Comparator;
 import java.util.List;
 
-import io.barnabas.broker.tool.client.ConfigAdmin;
-import io.barnabas.broker.tool.client.ConfigAdmin.Type;
+import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.ConfigAdmin.Type;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 
 /** Reads the settings of a topic or a broker, and the source of each value. */

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.tool.client.GroupAdmin;
-import io.barnabas.broker.tool.client.GroupDescription;
-import io.barnabas.broker.tool.client.GroupOffsets;
-import io.barnabas.broker.tool.client.Topics;
+import io.barnabas.broker.client.GroupAdmin;
+import io.barnabas.broker.client.GroupDescription;
+import io.barnabas.broker.client.GroupOffsets;
+import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.tool.client.PartitionReader;
-import io.barnabas.broker.tool.client.Topics;
+import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;

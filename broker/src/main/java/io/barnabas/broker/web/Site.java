@@ -4,11 +4,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.config.HostPort;
 import io.barnabas.broker.config.Listener;
-import io.barnabas.broker.tool.client.Address;
-import io.barnabas.broker.tool.client.Client;
 
 /**
  * The node that serves the page, and how the page reaches the cluster.
@@ -74,15 +73,10 @@ public record Site(
     /** Connects when the client is first used. */
     Client connect() {
         var addresses = own == null ? brokers.get() : List.of(own);
-        var client = new Client(
-                addresses.stream().map(Site::address).toList(), "admin-page", CONNECT_MS, RETRY_MS, RESPONSE_MS);
+        var client = new Client(addresses, "admin-page", CONNECT_MS, RETRY_MS, RESPONSE_MS);
         if (own != null) {
-            client.useAddress(nodeId, address(own));
+            client.useAddress(nodeId, own);
         }
         return client;
-    }
-
-    private static Address address(HostPort address) {
-        return new Address(address.host(), address.port());
     }
 }

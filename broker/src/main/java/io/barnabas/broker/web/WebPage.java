@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.barnabas.broker.tool.terminal.Json;
+import io.barnabas.broker.text.Json;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import org.slf4j.Logger;

@@ -11,6 +11,8 @@ import io.barnabas.broker.config.ConfigDescription;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.DynamicConfigs;
+import io.barnabas.broker.controlplane.publisher.Compaction;
+import io.barnabas.broker.controlplane.publisher.TopicSettings;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.metadata.ConfigRecord;

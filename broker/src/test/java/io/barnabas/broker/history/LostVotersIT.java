@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-import io.barnabas.broker.controlplane.MetadataFolders;
+import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.storage.checkpoint.MetadataPosition;
 import org.junit.jupiter.api.AfterEach;

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
-import io.barnabas.broker.controlplane.InitialVoters;
+import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.RealDisk;

@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.FailureLog;
-import io.barnabas.broker.handler.HandlerRegistry;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.FailureLog;
+import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -13,7 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Checks that the tests that docs/known-faults.md names exist. */
 class KnownFaultsDocTest {
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
-    private static final List<String> MODULES = List.of("broker", "raft-metadata", "storage");
+    private static final List<String> MODULES =
+            List.of("broker", "broker/client", "broker/tools", "raft-metadata", "storage");
 
     @Test
     void theTestsExist() throws IOException {

@@ -11,12 +11,12 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.BrokerEnvironment;
-import io.barnabas.broker.config.HostPort;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
-import io.barnabas.broker.handler.HandlerRegistry;
 import io.barnabas.broker.network.SimulatedListener;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.Disk;

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.Main;
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.controlplane.InitialFeatures;
+import io.barnabas.broker.controlplane.quorum.InitialFeatures;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.protocol.Uuid;

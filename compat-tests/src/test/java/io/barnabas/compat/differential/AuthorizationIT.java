@@ -11,10 +11,10 @@ import java.util.TreeSet;
 
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.handler.Authorizer;
-import io.barnabas.broker.handler.Operation;
-import io.barnabas.broker.handler.RequestContext;
-import io.barnabas.broker.handler.ResourceType;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.common.Uuid;

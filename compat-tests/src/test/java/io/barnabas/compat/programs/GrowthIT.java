@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.controlplane.InitialVoters;
+import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.compat.differential.Connection;
 import io.barnabas.protocol.Uuid;

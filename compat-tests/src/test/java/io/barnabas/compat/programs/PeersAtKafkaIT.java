@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-import io.barnabas.broker.config.HostPort;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;
-import io.barnabas.broker.network.PeerConnections;
-import io.barnabas.broker.network.PeerSettings;
+import io.barnabas.broker.network.peer.PeerConnections;
+import io.barnabas.broker.network.peer.PeerSettings;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.compat.cluster.ChildBroker;

@@ -16,7 +16,7 @@ import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.broker.config.EffectiveKeys;
 import io.barnabas.broker.config.GroupConfigs;
 import io.barnabas.broker.config.TopicConfigs;
-import io.barnabas.broker.controlplane.TopicSettings;
+import io.barnabas.broker.controlplane.publisher.TopicSettings;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;

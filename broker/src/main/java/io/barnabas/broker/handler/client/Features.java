@@ -3,7 +3,7 @@ package io.barnabas.broker.handler.client;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.controlplane.SupportedFeatures;
+import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
 import io.barnabas.metadata.image.FeaturesImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.message.ApiVersionsResponse;

@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.controlplane.QuorumMember;
-import io.barnabas.broker.handler.ControllerCall;
-import io.barnabas.broker.handler.RequestContext;
+import io.barnabas.broker.controlplane.quorum.QuorumMember;
+import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.quorum.QuorumState;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

@@ -1,8 +1,8 @@
 package io.barnabas.broker.handler.config;
 
-import io.barnabas.broker.handler.Operation;
-import io.barnabas.broker.handler.RequestContext;
-import io.barnabas.broker.handler.ResourceType;
+import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.protocol.ErrorCode;
 

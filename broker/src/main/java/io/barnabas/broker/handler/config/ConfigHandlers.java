@@ -4,8 +4,8 @@ import java.util.List;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
-import io.barnabas.broker.handler.ControllerCall;
-import io.barnabas.broker.handler.Handler;
+import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.Handler;
 import io.barnabas.protocol.message.AlterConfigsRequest;
 import io.barnabas.protocol.message.AlterConfigsResponse;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;

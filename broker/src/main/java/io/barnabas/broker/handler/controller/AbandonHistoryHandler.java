@@ -2,14 +2,14 @@ package io.barnabas.broker.handler.controller;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.handler.Access;
-import io.barnabas.broker.handler.ControllerCall;
-import io.barnabas.broker.handler.Cost;
-import io.barnabas.broker.handler.Declaration;
-import io.barnabas.broker.handler.Handler;
-import io.barnabas.broker.handler.Operation;
-import io.barnabas.broker.handler.Ordering;
-import io.barnabas.broker.handler.RequestContext;
+import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.Cost;
+import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AbandonHistoryRequest;
 import io.barnabas.protocol.message.AbandonHistoryResponse;

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.partition.Waiters;
 import io.barnabas.broker.partition.Waiters.Ticket;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;

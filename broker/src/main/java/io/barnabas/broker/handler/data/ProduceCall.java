@@ -9,9 +9,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.handler.CloseConnection;
-import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.partition.Worker;
+import io.barnabas.broker.request.CloseConnection;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.handler.Operation;
-import io.barnabas.broker.handler.RequestContext;
-import io.barnabas.broker.handler.ResourceType;
+import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;

@@ -3,8 +3,8 @@ package io.barnabas.broker.handler.security;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.broker.handler.Handler;
-import io.barnabas.broker.handler.UnsupportedLog;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.UnsupportedLog;
 
 /** Lists the handlers of this package. */
 public final class SecurityHandlers {

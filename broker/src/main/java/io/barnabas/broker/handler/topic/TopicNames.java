@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.handler.Operation;
-import io.barnabas.broker.handler.RequestContext;
-import io.barnabas.broker.handler.ResourceType;
+import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 
 /** Checks the names of topics. */

@@ -3,9 +3,9 @@ package io.barnabas.broker.handler.transaction;
 import java.util.List;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.controlplane.ProducerIds;
+import io.barnabas.broker.controlplane.channel.ProducerIds;
 import io.barnabas.broker.groups.GroupCoordinator;
-import io.barnabas.broker.handler.Handler;
+import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.transactions.MarkerWriter;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.storage.runtime.Clock;

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.handler.Authorizer;
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.replication.ReplicationThrottle;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.protocol.ErrorCode;

@@ -10,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.handler.Authorizer;
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.replication.ReplicationThrottle;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.protocol.TopicIdPartition;

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.handler.Authorizer;
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.HandRunPartitions;
 import io.barnabas.protocol.ErrorCode;

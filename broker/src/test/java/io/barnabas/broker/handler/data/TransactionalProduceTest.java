@@ -14,12 +14,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.handler.Authorizer;
-import io.barnabas.broker.handler.CloseConnection;
-import io.barnabas.broker.handler.Connection;
-import io.barnabas.broker.handler.RequestContext;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.CloseConnection;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.HandRunPartitions;
 import io.barnabas.broker.transactions.PartitionVerifier;

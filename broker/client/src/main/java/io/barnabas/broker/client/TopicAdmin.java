@@ -1,0 +1,118 @@
+package io.barnabas.broker.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.protocol.message.CreatePartitionsRequest;
+import io.barnabas.protocol.message.CreatePartitionsResponse;
+import io.barnabas.protocol.message.CreateTopicsRequest;
+import io.barnabas.protocol.message.CreateTopicsResponse;
+import io.barnabas.protocol.message.CreateTopicsResponse.CreatableTopicResult;
+import io.barnabas.protocol.message.DeleteTopicsRequest;
+import io.barnabas.protocol.message.DeleteTopicsResponse;
+import io.barnabas.protocol.message.DescribeTopicPartitionsRequest;
+import io.barnabas.protocol.message.DescribeTopicPartitionsResponse;
+import io.barnabas.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
+
+/** Creates, describes, changes and deletes topics. All methods throw ApiException with the broker's error message. */
+public final class TopicAdmin {
+    /** Lets the cluster decide on the number of partitions or replicas. */
+    public static final int DEFAULT = -1;
+
+    private static final int PARTITIONS_PER_RESPONSE = 2_000;
+
+    private final Client client;
+
+    public TopicAdmin(Client client) {
+        this.client = client;
+    }
+
+    /**
+     * Creates a topic.
+     *
+     * @param assignment the brokers of each partition; empty to let the cluster choose
+     */
+    public CreatableTopicResult create(
+            String name, int partitions, int replicas, List<List<Integer>> assignment, Map<String, String> configs) {
+        var topic = new CreateTopicsRequest.CreatableTopic()
+                .name(name)
+                .numPartitions(assignment.isEmpty() ? partitions : DEFAULT)
+                .replicationFactor((short) (assignment.isEmpty() ? replicas : DEFAULT));
+        for (int i = 0; i < assignment.size(); i++) {
+            topic.assignments()
+                    .add(new CreateTopicsRequest.CreatableReplicaAssignment()
+                            .partitionIndex(i)
+                            .brokerIds(assignment.get(i)));
+        }
+        configs.forEach((key, value) -> topic.configs()
+                .add(new CreateTopicsRequest.CreatableTopicConfig().name(key).value(value)));
+        CreateTopicsResponse response = client.ask(
+                new CreateTopicsRequest().timeoutMs(Client.REQUEST_TIMEOUT_MS).topics(List.of(topic)));
+        var result = response.topics().get(0);
+        Client.check(result.errorCode(), result.errorMessage());
+        return result;
+    }
+
+    public void delete(String name) {
+        var topic = new DeleteTopicsRequest.DeleteTopicState().name(name);
+        DeleteTopicsResponse response = client.ask(
+                new DeleteTopicsRequest().timeoutMs(Client.REQUEST_TIMEOUT_MS).topics(List.of(topic)));
+        var result = response.responses().get(0);
+        Client.check(result.errorCode(), result.errorMessage());
+    }
+
+    /**
+     * Gives a topic more partitions.
+     *
+     * @param partitions how many it has afterwards
+     * @param assignment the brokers of each new partition; empty to let the cluster choose
+     */
+    public void grow(String name, int partitions, List<List<Integer>> assignment) {
+        var topic = new CreatePartitionsRequest.CreatePartitionsTopic()
+                .name(name)
+                .count(partitions)
+                .assignments(
+                        assignment.isEmpty()
+                                ? null
+                                : assignment.stream()
+                                        .map(brokers -> new CreatePartitionsRequest.CreatePartitionsAssignment()
+                                                .brokerIds(brokers))
+                                        .toList());
+        CreatePartitionsResponse response = client.ask(new CreatePartitionsRequest()
+                .timeoutMs(Client.REQUEST_TIMEOUT_MS)
+                .topics(List.of(topic)));
+        var result = response.results().get(0);
+        Client.check(result.errorCode(), result.errorMessage());
+    }
+
+    /** Describes the partitions of topics, in order. */
+    public List<DescribeTopicPartitionsResponseTopic> describe(List<String> names) {
+        var request = new DescribeTopicPartitionsRequest()
+                .responsePartitionLimit(PARTITIONS_PER_RESPONSE)
+                .topics(names.stream()
+                        .sorted()
+                        .map(name -> new DescribeTopicPartitionsRequest.TopicRequest().name(name))
+                        .toList());
+        List<DescribeTopicPartitionsResponseTopic> topics = new ArrayList<>();
+        DescribeTopicPartitionsResponse response;
+        do {
+            response = client.ask(request);
+            for (var topic : response.topics()) {
+                Client.check(topic.errorCode(), null);
+                var last = topics.isEmpty() ? null : topics.get(topics.size() - 1);
+                if (last != null && last.name().equals(topic.name())) {
+                    last.partitions().addAll(topic.partitions());
+                } else {
+                    topics.add(topic);
+                }
+            }
+            if (response.nextCursor() != null) {
+                request.cursor(new DescribeTopicPartitionsRequest.Cursor()
+                        .topicName(response.nextCursor().topicName())
+                        .partitionIndex(response.nextCursor().partitionIndex()));
+            }
+        } while (response.nextCursor() != null);
+        return topics;
+    }
+}

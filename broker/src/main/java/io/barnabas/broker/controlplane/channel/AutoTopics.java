@@ -1,0 +1,210 @@
+package io.barnabas.broker.controlplane.channel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.CreateTopicsRequest;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
+import io.barnabas.protocol.message.CreateTopicsResponse;
+import io.barnabas.protocol.message.CreateTopicsResponse.CreatableTopicResult;
+import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates topics on behalf of clients and of this broker's coordinators. Sends one request at a time for each topic,
+ * with the rights of this broker. The caller must check whether the client may create the topic. Any thread.
+ */
+public final class AutoTopics {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoTopics.class);
+    private static final int TIMEOUT_MS = 30_000;
+    private static final long SAID_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_REFUSALS = 1_000;
+    private static final String OFFSETS_TOPIC = "__consumer_offsets";
+    private static final String TRANSACTIONS_TOPIC = "__transaction_state";
+    /** The controller uses its default for a value of −1. */
+    private static final int UNSET = -1;
+
+    private final Forwarding forwarding;
+    private final BrokerConfig config;
+    private final Clock clock;
+    private final Map<String, CompletableFuture<Void>> inProgress = new ConcurrentHashMap<>();
+    private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
+
+    public AutoTopics(Forwarding forwarding, BrokerConfig config, Clock clock) {
+        this.forwarding = forwarding;
+        this.config = config;
+        this.clock = clock;
+    }
+
+    /** Whether {@link #createForClient} creates topics. */
+    public boolean isEnabled() {
+        return config.autoCreateTopics();
+    }
+
+    /**
+     * Starts to create a topic that a client named, if {@code auto.create.topics.enable} is set; never blocks.
+     *
+     * @return completes when the topic has been created or refused; never fails
+     */
+    public CompletionStage<Void> createForClient(String topic) {
+        if (!config.autoCreateTopics()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return switch (topic) {
+            case OFFSETS_TOPIC -> createOffsetsTopic();
+            case TRANSACTIONS_TOPIC -> createTransactionsTopic();
+            default ->
+                create(new CreatableTopic()
+                        .name(topic)
+                        .numPartitions(ifSet("num.partitions"))
+                        .replicationFactor((short) ifSet("default.replication.factor")));
+        };
+    }
+
+    /** As in Kafka, a key in this broker's configuration overrides the controller's, but only for automatic creation. */
+    private int ifSet(String key) {
+        return config.isSet(key) ? config.intValue(key) : UNSET;
+    }
+
+    /** Like {@link #create} for {@code __consumer_offsets}, whether or not clients may create topics. */
+    public CompletionStage<Void> createOffsetsTopic() {
+        var topic = new CreatableTopic()
+                .name(OFFSETS_TOPIC)
+                .numPartitions(config.intValue("offsets.topic.num.partitions"))
+                .replicationFactor((short) config.intValue("offsets.topic.replication.factor"));
+        set(topic, "cleanup.policy", "compact");
+        set(topic, "compression.type", "producer");
+        set(topic, "segment.bytes", Integer.toString(config.intValue("offsets.topic.segment.bytes")));
+        return create(topic);
+    }
+
+    /** Like {@link #create} for {@code __transaction_state}, whether or not clients may create topics. */
+    public CompletionStage<Void> createTransactionsTopic() {
+        var topic = new CreatableTopic()
+                .name(TRANSACTIONS_TOPIC)
+                .numPartitions(config.intValue("transaction.state.log.num.partitions"))
+                .replicationFactor((short) config.intValue("transaction.state.log.replication.factor"));
+        set(topic, "cleanup.policy", "compact");
+        set(topic, "compression.type", "uncompressed");
+        set(topic, "unclean.leader.election.enable", "false");
+        set(topic, "min.insync.replicas", Integer.toString(config.intValue("transaction.state.log.min.isr")));
+        set(topic, "segment.bytes", Integer.toString(config.intValue("transaction.state.log.segment.bytes")));
+        return create(topic);
+    }
+
+    private static void set(CreatableTopic topic, String name, String value) {
+        topic.configs().add(new CreatableTopicConfig().name(name).value(value));
+    }
+
+    /**
+     * Starts to create a topic with these settings, unless that is in progress; never blocks.
+     *
+     * @return completes when the topic has been created or refused; never fails
+     */
+    public CompletionStage<Void> create(CreatableTopic topic) {
+        var done = new CompletableFuture<Void>();
+        var underWay = inProgress.putIfAbsent(topic.name(), done);
+        if (underWay != null) {
+            return underWay;
+        }
+        var request = new CreateTopicsRequest().timeoutMs(TIMEOUT_MS);
+        request.topics().add(topic);
+        forwarding
+                .<CreateTopicsResponse>forward(RequestContext.ofThisNode(request), request)
+                .whenComplete((response, failure) -> {
+                    inProgress.remove(topic.name());
+                    if (failure != null) {
+                        refused(topic.name(), failure.toString());
+                    } else {
+                        response.topics().forEach(this::logIfRefused);
+                    }
+                    done.complete(null);
+                });
+        return done;
+    }
+
+    private void logIfRefused(CreatableTopicResult result) {
+        var error = ErrorCode.of(result.errorCode());
+        if (error != ErrorCode.NONE && error != ErrorCode.TOPIC_ALREADY_EXISTS) {
+            refused(result.name(), error + " " + result.errorMessage());
+        }
+    }
+
+    /** Clients repeat their requests about every second, so the same reason is logged only once a minute. */
+    private void refused(String topic, String why) {
+        long now = clock.nanoTime();
+        var last = refusals.get(topic);
+        if (last != null && last.why.equals(why) && now - last.saidNanos < SAID_AGAIN_NANOS) {
+            return;
+        }
+        if (refusals.size() >= MAX_REFUSALS) {
+            refusals.clear();
+        }
+        refusals.put(topic, new Refusal(why, now));
+        LOG.warn("Topic {} was not created: {}", topic, why);
+    }
+
+    /**
+     * Returns warnings about configs that prevent topics from being created, because the cluster has too few brokers.
+     *
+     * @param image the metadata, in which this broker is already unfenced
+     */
+    public static List<String> warnings(BrokerConfig config, MetadataImage image) {
+        var warnings = new ArrayList<String>();
+        // Controllers may also be brokers. In a new cluster, they may register a moment later than this broker.
+        int brokers =
+                Math.max(image.cluster().brokers().size(), config.quorumVoters().size());
+        if (image.topics().byName(OFFSETS_TOPIC) == null) {
+            warnIfMoreThan(
+                    config,
+                    brokers,
+                    "offsets.topic.replication.factor",
+                    OFFSETS_TOPIC + " cannot be created, and consumer groups get COORDINATOR_NOT_AVAILABLE",
+                    warnings);
+        }
+        if (image.topics().byName(TRANSACTIONS_TOPIC) == null) {
+            warnIfMoreThan(
+                    config,
+                    brokers,
+                    "transaction.state.log.replication.factor",
+                    TRANSACTIONS_TOPIC
+                            + " cannot be created, and transactional producers get COORDINATOR_NOT_AVAILABLE",
+                    warnings);
+            warnIfMoreThan(
+                    config,
+                    brokers,
+                    "transaction.state.log.min.isr",
+                    "transactional producers get COORDINATOR_NOT_AVAILABLE",
+                    warnings);
+        }
+        if (config.autoCreateTopics()) {
+            warnIfMoreThan(
+                    config, brokers, "default.replication.factor", "topics cannot be created automatically", warnings);
+        }
+        return warnings;
+    }
+
+    private static void warnIfMoreThan(
+            BrokerConfig config, int brokers, String key, String consequence, List<String> warnings) {
+        int replicas = config.intValue(key);
+        if (replicas > brokers) {
+            warnings.add(
+                    key + " is " + replicas + (config.isSet(key) ? "" : " (by default)") + ", but the cluster has only "
+                            + (brokers == 1 ? "one broker" : brokers + " brokers") + ". Until it has " + replicas + ", "
+                            + consequence + ". For a cluster of this size set " + key + "=" + brokers + ".");
+        }
+    }
+
+    private record Refusal(String why, long saidNanos) {}
+}

@@ -1,0 +1,122 @@
+package io.barnabas.broker.controlplane.lifecycle;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.FullLogDirsRequest;
+import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.dir.Reserve;
+import io.barnabas.storage.store.LogStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the controller which log directories of this broker have full disks, so that brokers with space lead their
+ * partitions. It does so when that changes, and again and again while a disk is full, because a new controller does not
+ * know it. There is one request at a time, so that the newest report arrives last. Any thread; the object guards its
+ * state.
+ */
+public final class FullDisks {
+    private static final Logger LOG = LoggerFactory.getLogger(FullDisks.class);
+
+    private final int brokerId;
+    private final LongSupplier brokerEpoch;
+    private final LogStore logs;
+    private final ControllerChannel controller;
+    private final Timer timer;
+    private final long periodMs;
+    private final Executor background;
+    private boolean asking;
+    /** Whether something has changed since the request under way was sent. */
+    private boolean changed;
+
+    private Timer.Deadline next;
+
+    /**
+     * @param periodMs how often a full disk is reported again
+     * @param background sends the reports, because whoever notices a full disk must not wait
+     */
+    public FullDisks(
+            int brokerId,
+            LongSupplier brokerEpoch,
+            LogStore logs,
+            ControllerChannel controller,
+            Timer timer,
+            long periodMs,
+            Executor background) {
+        this.brokerId = brokerId;
+        this.brokerEpoch = brokerEpoch;
+        this.logs = logs;
+        this.controller = controller;
+        this.timer = timer;
+        this.periodMs = periodMs;
+        this.background = background;
+    }
+
+    /** Reports from now on. Precondition: the broker is registered. */
+    public void watch() {
+        logs.directories().forEach(directory -> directory.reserve().whenChanged(this::reportSoon));
+        if (isAnyFull()) {
+            reportSoon();
+        }
+    }
+
+    private boolean isAnyFull() {
+        return logs.directories().stream()
+                .anyMatch(directory -> directory.reserve().refusesClients());
+    }
+
+    private void reportSoon() {
+        try {
+            background.execute(this::report);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The broker stops; full disks do not matter any more", e);
+        }
+    }
+
+    private synchronized void report() {
+        if (next != null) {
+            next.cancel();
+            next = null;
+        }
+        changed = asking;
+        if (asking) {
+            return;
+        }
+        asking = true;
+        boolean again = isAnyFull();
+        var request = new FullLogDirsRequest()
+                .brokerId(brokerId)
+                .brokerEpoch(brokerEpoch.getAsLong())
+                .almostFullLogDirs(ids(reserve -> reserve.refusesClients() && !reserve.refusesAll()))
+                .fullLogDirs(ids(Reserve::refusesAll));
+        controller.ask(request).whenComplete((answer, failure) -> reported(again, failure));
+    }
+
+    private synchronized void reported(boolean again, Throwable failure) {
+        asking = false;
+        if (failure != null) {
+            LOG.debug("The controller does not know yet which disks are full", failure);
+        }
+        if (changed) {
+            reportSoon();
+        } else if (again || failure != null) {
+            next = timer.schedule(periodMs, this::reportSoon);
+        }
+    }
+
+    private List<Uuid> ids(Predicate<Reserve> condition) {
+        return logs.directories().stream()
+                .filter(directory -> condition.test(directory.reserve()))
+                .map(LogDirectory::id)
+                .flatMap(Optional::stream)
+                .toList();
+    }
+}

@@ -1,0 +1,145 @@
+package io.barnabas.broker.controlplane.publisher;
+
+import java.util.Map;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.NodeConfig;
+import io.barnabas.broker.partition.Leadership;
+import io.barnabas.broker.partition.Partitions;
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.PartitionImage;
+import io.barnabas.metadata.image.TopicImage;
+import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.Uuid;
+
+/**
+ * Brings the replicas on this broker in line with the metadata: creates, deletes and reconfigures them, and begins or
+ * ends their leadership. Called on the thread that applies metadata, for one change after the other.
+ */
+public final class PartitionReconciler {
+    private final int brokerId;
+    private final Uuid incarnationId;
+    private final Partitions partitions;
+    private final NodeConfig config;
+    private BrokerConfig current;
+    private TopicSettings defaults;
+
+    /**
+     * @param incarnationId the id with which this process registers. Until the metadata has it, this broker leads no
+     *     partition: an earlier process may have been the leader, and this one may have lost some of its records
+     * @param config the broker's defaults of topic configs, which may change at run time
+     */
+    public PartitionReconciler(int brokerId, Uuid incarnationId, Partitions partitions, NodeConfig config) {
+        this.brokerId = brokerId;
+        this.incarnationId = incarnationId;
+        this.partitions = partitions;
+        this.config = config;
+        follow(config.at(MetadataImage.EMPTY));
+    }
+
+    private void follow(BrokerConfig next) {
+        current = next;
+        defaults = TopicSettings.of(next, Map.of());
+    }
+
+    /** Starts the changes to this broker's replicas that follow from a metadata change. */
+    public void apply(MetadataChange change) {
+        var before = change.before();
+        var after = change.after();
+        var next = config.at(after);
+        boolean defaultsChanged = next != current;
+        if (defaultsChanged) {
+            follow(next);
+        }
+        for (TopicImage topic : change.deletedTopics()) {
+            topic.partitions().stream()
+                    .filter(this::isHere)
+                    .forEach(partition -> remove(change, topic, partition, "its topic was deleted"));
+        }
+        for (TopicImage topic : change.topics()) {
+            follow(change, topic);
+        }
+        var reconfigured = defaultsChanged
+                ? after.topics().all().stream()
+                : change.configs(ResourceType.TOPIC).stream().map(after.topics()::byName);
+        reconfigured
+                .filter(topic -> topic != null && before.topics().byId(topic.id()) != null)
+                .forEach(topic -> reconfigure(topic, after));
+    }
+
+    /** Only a record of the metadata log deletes records. A replica that is just missing from a snapshot keeps them. */
+    private void remove(MetadataChange change, TopicImage topic, PartitionImage partition, String reason) {
+        var name = new TopicPartition(topic.name(), partition.partition());
+        if (change.isFromRecords()) {
+            partitions.delete(
+                    name, reason + " (metadata offset " + change.after().index() + ")");
+        } else {
+            partitions.putAside(name);
+        }
+    }
+
+    private void follow(MetadataChange change, TopicImage topic) {
+        var known = change.before().topics().byId(topic.id());
+        var settings = settings(change.after(), topic.name());
+        for (PartitionImage partition : change.partitions(topic)) {
+            var before = known == null ? null : known.partition(partition.partition());
+            if (isHere(partition)) {
+                partitions.createOrUpdate(
+                        new TopicIdPartition(topic.id(), topic.name(), partition.partition()),
+                        leadership(partition, change.after()),
+                        settings.log(),
+                        minInsyncReplicas(settings, partition));
+            } else if (before != null && isHere(before)) {
+                remove(change, topic, partition, "it was reassigned to other brokers");
+            }
+        }
+    }
+
+    private void reconfigure(TopicImage topic, MetadataImage after) {
+        var settings = settings(after, topic.name());
+        for (PartitionImage partition : topic.partitions()) {
+            if (isHere(partition)) {
+                partitions.reconfigure(
+                        new TopicPartition(topic.name(), partition.partition()),
+                        settings.log(),
+                        minInsyncReplicas(settings, partition));
+            }
+        }
+    }
+
+    private boolean isHere(PartitionImage partition) {
+        return partition.replicas().contains(brokerId);
+    }
+
+    /** The value of min.insync.replicas, but at most the number of replicas. */
+    private static int minInsyncReplicas(TopicSettings settings, PartitionImage partition) {
+        return Math.min(settings.minInsyncReplicas(), partition.replicas().size());
+    }
+
+    private Leadership leadership(PartitionImage partition, MetadataImage image) {
+        int leader = partition.leader();
+        if (leader == brokerId && !isRegistered(image)) {
+            leader = PartitionImage.NO_LEADER;
+        }
+        return new Leadership(
+                leader,
+                partition.leaderEpoch(),
+                leader == brokerId,
+                partition.replicas(),
+                partition.isr(),
+                partition.partitionEpoch());
+    }
+
+    private boolean isRegistered(MetadataImage image) {
+        var broker = image.cluster().broker(brokerId);
+        return broker != null && broker.incarnationId().equals(incarnationId);
+    }
+
+    private TopicSettings settings(MetadataImage image, String topic) {
+        var own = image.configs().of(ResourceType.TOPIC, topic);
+        return own.isEmpty() ? defaults : TopicSettings.of(current, own);
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * The changes that new metadata causes on this node.
+ */
+package io.barnabas.broker.controlplane.publisher;

@@ -1,0 +1,175 @@
+package io.barnabas.broker.network.peer;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.network.IoThreads;
+import io.barnabas.broker.network.PeerSockets;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+
+/**
+ * One attempt to connect to a node. It looks up the host name, and tries its addresses one after the other until the
+ * right node answers the {@link Greeting}. Used on the thread of the future connection.
+ */
+final class Dialer {
+    /** Enough for three SYN packets. The next attempt looks up the name again, which may have another address by then. */
+    private static final int CONNECT_TIMEOUT_MS = 4_000;
+    /** A node that starts accepts connections long before it answers, so the last address gets more time. */
+    private static final int LAST_GREETING_MS = 10_000;
+
+    /** @param versions see {@link Greeting#versions} */
+    record Connected(Channel channel, short[] versions) {}
+
+    /**
+     * Fails with a ConnectException if nobody listens at the addresses, otherwise with an IOException. The message is a
+     * sentence in which "it" is the other side.
+     */
+    final CompletableFuture<Connected> connected = new CompletableFuture<>();
+
+    private final IoThreads threads;
+    private final EventLoop loop;
+    private final PeerSettings settings;
+    private final int nodeId;
+    private final HostPort address;
+    private final Consumer<Channel> setUp;
+    private final ArrayDeque<InetAddress> untried = new ArrayDeque<>();
+    private final Set<String> reasons = new LinkedHashSet<>();
+    private boolean wasRefused;
+    /** Whether a process may listen at one of the addresses that were tried. */
+    private boolean mayListen;
+
+    private Greeting greeting;
+
+    /** @param setUp adds the handlers that get the bytes after the greeting; called for each address */
+    Dialer(
+            IoThreads threads,
+            EventLoop loop,
+            PeerSettings settings,
+            int nodeId,
+            HostPort address,
+            Consumer<Channel> setUp) {
+        this.threads = threads;
+        this.loop = loop;
+        this.settings = settings;
+        this.nodeId = nodeId;
+        this.address = address;
+        this.setUp = setUp;
+    }
+
+    /** @param last the address to try last; null if all are equal */
+    void start(HostNames names, InetAddress last) {
+        names.addressesOf(address.host()).thenAcceptAsync(found -> begin(found, last), loop);
+    }
+
+    private void begin(List<InetAddress> found, InetAddress last) {
+        if (found.isEmpty()) {
+            reasons.add("the host name cannot be resolved");
+        }
+        var ordered = new ArrayList<>(found);
+        Collections.rotate(ordered, -1 - ordered.indexOf(last));
+        untried.addAll(ordered);
+        tryNext();
+    }
+
+    private void tryNext() {
+        var next = untried.poll();
+        if (next == null || connected.isDone()) {
+            var why = String.join("; ", reasons);
+            connected.completeExceptionally(
+                    wasRefused && !mayListen ? new ConnectException(why) : new IOException(why));
+            return;
+        }
+        var first = new Greeting(nodeId, settings);
+        greeting = first;
+        new Bootstrap()
+                .group(loop)
+                .channel(threads.clientChannel())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.ALLOCATOR, threads.buffers())
+                .handler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        channel.pipeline().addLast(first);
+                        setUp.accept(channel);
+                    }
+                })
+                .connect(new InetSocketAddress(next, address.port()))
+                // If there is no descriptor for the socket, Netty reports this on a thread of its own.
+                .addListener((ChannelFuture done) -> loop.execute(() -> {
+                    if (done.isSuccess()) {
+                        await(first, done.channel());
+                    } else {
+                        notConnected(done.cause());
+                    }
+                }));
+    }
+
+    private void notConnected(Throwable failure) {
+        if (PeerSockets.isRefusal(failure)) {
+            wasRefused = true;
+            reasons.add("the connection was refused");
+        } else if (failure instanceof ConnectTimeoutException) {
+            mayListen = true;
+            reasons.add("it did not accept the connection within " + CONNECT_TIMEOUT_MS + " ms");
+        } else {
+            reasons.add("the connection failed: " + (failure.getMessage() == null ? failure : failure.getMessage()));
+        }
+        tryNext();
+    }
+
+    private void await(Greeting first, Channel channel) {
+        mayListen = true;
+        int timeoutMs = untried.isEmpty() ? LAST_GREETING_MS : CONNECT_TIMEOUT_MS;
+        var late = loop.schedule(
+                () -> first.fail("it did not answer ApiVersions within " + timeoutMs + " ms"),
+                timeoutMs,
+                TimeUnit.MILLISECONDS);
+        first.versions.whenComplete((versions, failure) -> {
+            late.cancel(false);
+            if (failure != null) {
+                reasons.add(failure.getMessage());
+                tryNext();
+            } else if (!connected.complete(new Connected(channel, versions))) {
+                channel.close();
+            }
+        });
+    }
+
+    /** Whether an address has accepted the connection, but not answered yet. */
+    boolean isGreeting() {
+        return greeting != null && greeting.isUnderWay();
+    }
+
+    /** Gives up the address that does not answer, and tries the next one. */
+    void skip(String why) {
+        greeting.fail(why);
+    }
+
+    /** Ends the attempt. */
+    void cancel(String why) {
+        connected.completeExceptionally(new IOException(why));
+        if (greeting != null) {
+            greeting.fail(why);
+        }
+    }
+}

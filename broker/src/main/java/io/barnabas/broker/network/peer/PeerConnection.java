@@ -1,0 +1,453 @@
+package io.barnabas.broker.network.peer;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.network.ConnectionLimits;
+import io.barnabas.broker.network.Frame;
+import io.barnabas.broker.network.FrameDecoder;
+import io.barnabas.broker.network.FrameEncoder;
+import io.barnabas.broker.network.FrameReads;
+import io.barnabas.broker.network.IdleCloser;
+import io.barnabas.broker.network.IoThreads;
+import io.barnabas.broker.peer.Lane;
+import io.barnabas.broker.peer.PeerException;
+import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.protocol.wire.MalformedMessageException;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connection to one node for one {@link Lane}. It is opened when a request needs it ({@link Dialer}).
+ * If it breaks, the requests without a response fail, and those that were not sent yet wait for the next
+ * connection. If no connection can be opened, they fail, too, and the next attempt waits a while.
+ *
+ * <p>One I/O thread uses all fields and runs all connections of this object.
+ */
+final class PeerConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
+    private static final int MAX_WAITING = 10_000;
+    private static final int MAX_REPORTED = 5;
+    private static final long FIRST_BACKOFF_MS = 50;
+    private static final long MAX_BACKOFF_MS = 1_000;
+
+    private final int nodeId;
+    private final Lane lane;
+    private final IoThreads threads;
+    private final ConnectionLimits limits;
+    private final PeerSettings settings;
+    private final Supplier<HostPort> addresses;
+    private final HostNames names;
+    private final EventLoop loop;
+
+    private final ArrayDeque<PeerCall> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PeerCall> sent = new ArrayDeque<>();
+    /** Null while there is no connection. */
+    private Link link;
+
+    /** The attempt to connect; null if there is none. */
+    private Dialer dialer;
+    /** The address of the last connection that was given up; null if there is none. */
+    private InetAddress shunned;
+
+    private boolean connecting;
+    private boolean closed;
+    private HostPort address;
+    private int correlationId;
+    private long sentBytes;
+    private int failedAttempts;
+    /** The reasons why the node cannot be reached. Each is logged only once, until the node can be reached again. */
+    private final Set<String> reported = new HashSet<>();
+
+    private long nextAttemptNanos;
+    private long nextCheckNanos = Long.MAX_VALUE;
+
+    PeerConnection(
+            int nodeId,
+            Lane lane,
+            IoThreads threads,
+            ConnectionLimits limits,
+            PeerSettings settings,
+            Supplier<HostPort> addresses,
+            HostNames names) {
+        this.nodeId = nodeId;
+        this.lane = lane;
+        this.threads = threads;
+        this.limits = limits;
+        this.nextAttemptNanos = nowNanos();
+        this.settings = settings;
+        this.addresses = addresses;
+        this.names = names;
+        this.loop = threads.group().next();
+    }
+
+    private long nowNanos() {
+        return limits.nanoTime().getAsLong();
+    }
+
+    /**
+     * Any thread.
+     *
+     * @param use see {@link PeerCall#use}
+     */
+    CompletableFuture<ApiMessage> send(
+            ApiMessage request, long timeoutMs, Function<ApiMessage, CompletionStage<Void>> use) {
+        var call = new PeerCall(request, timeoutMs, nowNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs), use);
+        try {
+            loop.execute(() -> accept(call));
+        } catch (RejectedExecutionException e) {
+            fail(call, "this node is shutting down", false);
+        }
+        return call.answer;
+    }
+
+    private void accept(PeerCall call) {
+        if (closed) {
+            fail(call, "this node is shutting down", false);
+        } else if (waiting.size() >= MAX_WAITING) {
+            fail(call, MAX_WAITING + " requests are waiting already", false);
+        } else {
+            waiting.add(call);
+            checkAt(call.deadlineNanos);
+            resume();
+        }
+    }
+
+    /** Sends the waiting requests, or opens a connection for them. */
+    private void resume() {
+        if (waiting.isEmpty() || connecting) {
+            return;
+        }
+        if (link == null) {
+            connecting = true;
+            long delayNanos = Math.max(0, nextAttemptNanos - nowNanos());
+            loop.schedule(this::connect, delayNanos, TimeUnit.NANOSECONDS);
+        } else if (link.whyBroken == null) {
+            while (!waiting.isEmpty()
+                    && (sent.isEmpty() || sentBytes < settings.maxInFlightBytes())
+                    && link.context.channel().isWritable()) {
+                var call = waiting.poll();
+                short version = link.versions[call.api.id()];
+                if (version < 0) {
+                    fail(call, "it offers no version of this API that this node knows", false);
+                } else {
+                    write(call, version);
+                }
+            }
+        }
+    }
+
+    private void write(PeerCall call, short version) {
+        call.version = version;
+        call.correlationId = correlationId++ & Integer.MAX_VALUE;
+        try {
+            var encoded =
+                    FrameEncoder.request(call.api, version, call.correlationId, settings.clientId(), call.request);
+            call.sizeBytes = encoded.sizeBytes();
+            FrameEncoder.write(link.context, encoded);
+        } catch (RuntimeException e) {
+            fail(call, "it cannot be encoded: " + e.getMessage(), false);
+            return;
+        }
+        sent.add(call);
+        sentBytes += call.sizeBytes;
+        link.flushSoon();
+    }
+
+    // ---- connecting
+
+    private void connect() {
+        address = addresses.get();
+        if (closed || address == null) {
+            connecting = false;
+            failAll(waiting, closed ? "this node is shutting down" : "its address is unknown", false);
+            return;
+        }
+        dialer = new Dialer(threads, loop, settings, nodeId, address, this::setUp);
+        dialer.connected.whenComplete((connected, failure) -> {
+            dialer = null;
+            connecting = false;
+            if (failure == null) {
+                begin(connected);
+            } else {
+                unreachable(failure.getMessage());
+            }
+        });
+        dialer.start(names, shunned);
+    }
+
+    private void setUp(Channel channel) {
+        var next = new Link();
+        var frames = new FrameDecoder(settings.maxResponseBytes(), limits.peerMemory(), () -> true, next);
+        channel.config().setRecvByteBufAllocator(new FrameReads(frames));
+        channel.pipeline().addLast(new IdleCloser(settings.maxIdleMs(), limits.nanoTime()), frames, next);
+    }
+
+    private void begin(Dialer.Connected connected) {
+        var next = connected.channel().pipeline().get(Link.class);
+        if (next == null || !connected.channel().isActive()) {
+            unreachable("it closed the connection");
+            return;
+        }
+        link = next;
+        link.versions = connected.versions();
+        link.remote = ((InetSocketAddress) connected.channel().remoteAddress()).getAddress();
+        failedAttempts = 0;
+        reported.clear();
+        resume();
+    }
+
+    /** Any thread. Closes the connection; the next one prefers the other addresses of the host. */
+    void tryAnotherAddress() {
+        try {
+            loop.execute(() -> {
+                if (link != null) {
+                    link.shun("this node tries another address");
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("This node is shutting down", e);
+        }
+    }
+
+    private void unreachable(String why) {
+        if (!closed && reported.size() < MAX_REPORTED && reported.add(why)) {
+            LOG.warn("Connection to {} could not be established. Node may not be available: {}", this, why);
+        }
+        backOff();
+        failAll(waiting, why, false);
+    }
+
+    private void backOff() {
+        long backoffMs = Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS << Math.min(failedAttempts, 10));
+        failedAttempts++;
+        // The delay varies, so that nodes that lost the same peer do not all reconnect at the same moment. The clock is
+        // random enough for this.
+        long percent = 80 + Math.floorMod(nowNanos(), 41);
+        nextAttemptNanos = nowNanos() + TimeUnit.MILLISECONDS.toNanos(backoffMs * percent / 100);
+    }
+
+    // ---- timeouts
+
+    private void checkAt(long deadlineNanos) {
+        if (nextCheckNanos == Long.MAX_VALUE || deadlineNanos - nextCheckNanos < 0) {
+            nextCheckNanos = deadlineNanos;
+            loop.schedule(() -> check(deadlineNanos), deadlineNanos - nowNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void check(long dueNanos) {
+        if (dueNanos != nextCheckNanos) {
+            return;
+        }
+        nextCheckNanos = Long.MAX_VALUE;
+        long nowNanos = nowNanos();
+        var late = new ArrayDeque<PeerCall>();
+        waiting.removeIf(call -> call.deadlineNanos - nowNanos <= 0 && late.add(call));
+        if (!late.isEmpty()) {
+            var why = whyWaiting();
+            if (dialer != null && dialer.isGreeting()) {
+                dialer.skip(why);
+            }
+            failAll(late, why + " within " + late.peek().timeoutMs + " ms", false);
+        }
+        waiting.forEach(call -> checkAt(call.deadlineNanos));
+        for (var call : sent) {
+            if (call.deadlineNanos - nowNanos <= 0) {
+                link.shun("no response to " + call.api.title() + " within " + call.timeoutMs + " ms");
+                return;
+            }
+            checkAt(call.deadlineNanos);
+        }
+    }
+
+    private String whyWaiting() {
+        if (link != null) {
+            return "it did not answer the requests before this one";
+        }
+        return dialer != null && dialer.isGreeting()
+                ? "it did not answer ApiVersions"
+                : "it did not accept a connection";
+    }
+
+    // ---- failures
+
+    private void failAll(ArrayDeque<PeerCall> calls, String why, boolean mayHaveArrived) {
+        // The caller may send another request when a call fails, so iterate over a copy.
+        List<PeerCall> failed = new ArrayList<>(calls);
+        calls.clear();
+        failed.forEach(call -> fail(call, why, mayHaveArrived));
+    }
+
+    private void fail(PeerCall call, String why, boolean mayHaveArrived) {
+        call.answer.completeExceptionally(
+                new PeerException(call.api.title() + " to " + this + " failed: " + why, mayHaveArrived));
+    }
+
+    /** Any thread. The stage completes when the connection is closed. */
+    CompletableFuture<Void> close() {
+        var done = new CompletableFuture<Void>();
+        try {
+            loop.execute(() -> {
+                closed = true;
+                if (dialer != null) {
+                    dialer.cancel("this node is shutting down");
+                }
+                var open = link == null ? null : link.context.channel();
+                if (open == null) {
+                    done.complete(null);
+                } else {
+                    open.closeFuture().addListener(end -> done.complete(null));
+                    link.broken("this node is shutting down");
+                }
+                failAll(waiting, "this node is shutting down", false);
+            });
+        } catch (RejectedExecutionException e) {
+            done.complete(null);
+        }
+        return done;
+    }
+
+    @Override
+    public String toString() {
+        var known = address;
+        return "node " + nodeId + (known == null ? "" : " (" + known + ")");
+    }
+
+    /** One TCP connection: matches its responses with the requests. */
+    private final class Link extends ChannelInboundHandlerAdapter implements FrameDecoder.Closings {
+        private ChannelHandlerContext context;
+        /** See {@link Greeting#versions}. */
+        private short[] versions;
+
+        private InetAddress remote;
+        private String whyBroken;
+        private boolean flushPosted;
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            this.context = context;
+        }
+
+        private void flushSoon() {
+            if (!flushPosted) {
+                flushPosted = true;
+                loop.execute(() -> {
+                    flushPosted = false;
+                    context.flush();
+                });
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            var frame = (Frame) message;
+            var call = sent.peek();
+            if (link != this || whyBroken != null || call == null) {
+                frame.release();
+                broken("it sent a response without a request");
+                return;
+            }
+            ApiMessage response;
+            try {
+                response = call.decode(
+                        call.use == null ? copy(frame) : frame.bytes().nioBuffer());
+            } catch (MalformedMessageException e) {
+                frame.release();
+                broken(call.whyMalformed(e));
+                return;
+            }
+            sent.poll();
+            sentBytes -= call.sizeBytes;
+            if (call.use != null) {
+                lend(frame, response, call);
+            } else {
+                frame.release();
+                call.answer.complete(response);
+            }
+            resume();
+        }
+
+        private static ByteBuffer copy(Frame frame) {
+            var bytes = new byte[frame.sizeBytes()];
+            frame.bytes().getBytes(frame.bytes().readerIndex(), bytes);
+            return ByteBuffer.wrap(bytes);
+        }
+
+        private static void lend(Frame frame, ApiMessage response, PeerCall call) {
+            CompletableFuture.completedStage(response).thenCompose(call.use).whenComplete((used, failure) -> {
+                frame.release();
+                if (failure == null) {
+                    call.answer.complete(null);
+                } else {
+                    call.answer.completeExceptionally(failure);
+                }
+            });
+        }
+
+        @Override
+        public void closing(SocketAddress from, String why) {
+            broken(why);
+        }
+
+        @Override
+        public String explainSize(int sizeBytes, int maxBytes) {
+            return "it sent a response of " + sizeBytes + " bytes, which is not between 0 and " + maxBytes;
+        }
+
+        private void shun(String why) {
+            shunned = remote;
+            broken(why);
+        }
+
+        /** Closes the connection. The requests without a response fail. */
+        private void broken(String why) {
+            if (whyBroken == null) {
+                whyBroken = why;
+                context.close();
+            }
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            resume();
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            broken("the connection broke: " + cause.getMessage());
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            if (link != this) {
+                return;
+            }
+            link = null;
+            sentBytes = 0;
+            String why = whyBroken == null ? "it closed the connection" : whyBroken;
+            LOG.debug("The connection to {} for {} is closed: {}", PeerConnection.this, lane, why);
+            backOff();
+            failAll(sent, why, true);
+            resume();
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.barnabas.broker.network.peer;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.network.ConnectionLimits;
+import io.barnabas.broker.network.IoThreads;
+import io.barnabas.broker.peer.Lane;
+import io.barnabas.broker.peer.Peers;
+import io.barnabas.protocol.message.FetchRequest;
+import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.wire.ApiMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@link Peers} over sockets: one {@link PeerConnection} for each node and lane, on the I/O threads that also serve the
+ * listeners. A node that has listeners for brokers and for controllers needs an instance for each of the two, because
+ * their addresses differ.
+ */
+public final class PeerConnections implements Peers {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+    private static final long CLOSE_S = 5;
+
+    private final IoThreads threads;
+    private final ConnectionLimits limits;
+    private final PeerSettings settings;
+    private final IntFunction<HostPort> addresses;
+    private final HostNames names;
+    private final Map<Target, PeerConnection> connections = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    private record Target(int nodeId, Lane lane) {}
+
+    /**
+     * @param threads closed by the caller, after this object
+     * @param addresses the address of a node, asked before each attempt to connect; null if it is unknown
+     */
+    public PeerConnections(
+            IoThreads threads, ConnectionLimits limits, PeerSettings settings, IntFunction<HostPort> addresses) {
+        this(threads, limits, settings, addresses, HostNames.SYSTEM);
+    }
+
+    /** @param resolvers looks up host names, which may take long */
+    public PeerConnections(
+            IoThreads threads,
+            ConnectionLimits limits,
+            PeerSettings settings,
+            IntFunction<HostPort> addresses,
+            Executor resolvers) {
+        this(threads, limits, settings, addresses, new HostNames(resolvers));
+    }
+
+    PeerConnections(
+            IoThreads threads,
+            ConnectionLimits limits,
+            PeerSettings settings,
+            IntFunction<HostPort> addresses,
+            HostNames names) {
+        this.threads = threads;
+        this.limits = limits;
+        this.settings = settings;
+        this.addresses = addresses;
+        this.names = names;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <R extends ApiMessage> CompletionStage<R> send(int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
+        return (CompletionStage<R>) connection(nodeId, lane).send(request, timeoutMs, null);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public CompletionStage<Void> fetch(
+            int nodeId, FetchRequest request, long timeoutMs, Function<FetchResponse, CompletionStage<Void>> use) {
+        return (CompletionStage<Void>) (CompletionStage<?>)
+                connection(nodeId, Lane.BULK).send(request, timeoutMs, response -> use.apply((FetchResponse) response));
+    }
+
+    @Override
+    public void tryAnotherAddress(int nodeId, Lane lane) {
+        connection(nodeId, lane).tryAnotherAddress();
+    }
+
+    private PeerConnection connection(int nodeId, Lane lane) {
+        var connection = connections.computeIfAbsent(
+                new Target(nodeId, lane),
+                target -> new PeerConnection(
+                        nodeId, lane, threads, limits, settings, () -> addresses.apply(nodeId), names));
+        if (closed) {
+            // close() may have missed a connection that was created meanwhile.
+            connection.close();
+        }
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        var closing = connections.values().stream().map(PeerConnection::close).toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(closing).get(CLOSE_S, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("Some connections to other nodes did not close", e);
+        }
+    }
+}

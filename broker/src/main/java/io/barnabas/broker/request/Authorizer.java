@@ -1,0 +1,31 @@
+package io.barnabas.broker.request;
+
+/**
+ * Decides who may do what. Handlers ask through {@link RequestContext#allows}. Any thread; must not block. Produce and
+ * Fetch call it for each topic, so it should not allocate memory.
+ */
+public interface Authorizer {
+    /** The authorizer of a broker without {@code authorizer.class.name}. */
+    Authorizer ALLOW_ALL = new Authorizer() {
+        @Override
+        public boolean allows(
+                RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+            return true;
+        }
+
+        @Override
+        public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
+            return true;
+        }
+    };
+
+    /**
+     * Whether the client of a request may do this. The resource need not exist.
+     *
+     * @param audited whether to write a refusal to the audit log
+     */
+    boolean allows(RequestContext context, Operation operation, ResourceType type, String name, boolean audited);
+
+    /** Whether there is a name for which {@link #allows} returns true. */
+    boolean allowsAny(RequestContext context, Operation operation, ResourceType type);
+}

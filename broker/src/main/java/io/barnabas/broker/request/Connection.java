@@ -1,0 +1,105 @@
+package io.barnabas.broker.request;
+
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+
+/**
+ * The properties of a client connection that handlers need. The name and version of the client's software are set when
+ * the client sends them (ApiVersions v3+, KIP-511).
+ */
+public final class Connection {
+    /** The principal of every client, because this broker has no authentication. */
+    public static final String ANONYMOUS = "User:ANONYMOUS";
+
+    /** Used for requests that a node of the cluster sends on its own behalf. */
+    static final Connection OF_NODE =
+            new Connection(0, "", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
+
+    private final long id;
+    private final String listenerName;
+    private final InetAddress clientAddress;
+    private final Executor thread;
+    private final Authorizer authorizer;
+    private volatile String softwareName = "unknown";
+    private volatile String softwareVersion = "unknown";
+    private volatile Runnable whenOfNode = () -> {};
+    private Runnable whenClosed;
+    private boolean closed;
+
+    public Connection(long id, String listenerName, InetAddress clientAddress, Executor thread, Authorizer authorizer) {
+        this.id = id;
+        this.listenerName = listenerName;
+        this.clientAddress = clientAddress;
+        this.thread = thread;
+        this.authorizer = authorizer;
+    }
+
+    /** Unique until the broker stops. */
+    public long id() {
+        return id;
+    }
+
+    /** The listener to which the client is connected. Responses contain the endpoints of this listener. */
+    public String listenerName() {
+        return listenerName;
+    }
+
+    public InetAddress clientAddress() {
+        return clientAddress;
+    }
+
+    public String principal() {
+        return ANONYMOUS;
+    }
+
+    Authorizer authorizer() {
+        return authorizer;
+    }
+
+    /** Runs tasks on the connection's own thread. Tasks must not block. */
+    public Executor thread() {
+        return thread;
+    }
+
+    public String softwareName() {
+        return softwareName;
+    }
+
+    public String softwareVersion() {
+        return softwareVersion;
+    }
+
+    public void software(String name, String version) {
+        softwareName = name;
+        softwareVersion = version;
+    }
+
+    /** Sets a task that runs, on any thread, when the client says that it is a node of the cluster. */
+    public void whenOfNode(Runnable task) {
+        whenOfNode = task;
+    }
+
+    /** The client has said that it is a node of the cluster. Nothing proves this, so it must not get more rights. */
+    public void markAsOfNode() {
+        whenOfNode.run();
+    }
+
+    /**
+     * Sets a task that runs when the client disconnects, or now if it already has. It replaces the earlier task. Called
+     * on the connection's thread.
+     *
+     * @param task null for none
+     */
+    public void whenClosed(Runnable task) {
+        whenClosed = task;
+        if (closed && task != null) {
+            task.run();
+        }
+    }
+
+    /** The client has disconnected. Called on the connection's thread. */
+    public void closed() {
+        closed = true;
+        whenClosed(whenClosed);
+    }
+}

@@ -1,0 +1,30 @@
+package io.barnabas.broker.request;
+
+/**
+ * An operation of a client on a resource. The codes are those of Kafka's ACLs and of the authorizedOperations fields.
+ */
+public enum Operation {
+    READ(3),
+    WRITE(4),
+    CREATE(5),
+    DELETE(6),
+    ALTER(7),
+    DESCRIBE(8),
+    CLUSTER_ACTION(9),
+    DESCRIBE_CONFIGS(10),
+    ALTER_CONFIGS(11),
+    IDEMPOTENT_WRITE(12),
+    CREATE_TOKENS(13),
+    DESCRIBE_TOKENS(14),
+    TWO_PHASE_COMMIT(15);
+
+    private final byte code;
+
+    Operation(int code) {
+        this.code = (byte) code;
+    }
+
+    public byte code() {
+        return code;
+    }
+}

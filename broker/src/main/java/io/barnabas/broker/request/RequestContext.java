@@ -1,0 +1,102 @@
+package io.barnabas.broker.request;
+
+import java.net.InetAddress;
+import java.util.concurrent.Executor;
+
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/**
+ * The header of a request and the connection on which it arrived.
+ *
+ * @param clientId empty if the client gave none
+ */
+public record RequestContext(Connection connection, ApiKey api, short apiVersion, int correlationId, String clientId) {
+    /** The name of the only resource of type {@link ResourceType#CLUSTER}. */
+    static final String CLUSTER_NAME = "kafka-cluster";
+
+    /**
+     * The context of a request that this node sends to the controller on its own behalf. Such a request needs no
+     * permissions.
+     */
+    public static RequestContext ofThisNode(ApiMessage request) {
+        var api = ApiKey.of(request.apiKey()).orElseThrow();
+        return ofNode(api, api.highestVersion());
+    }
+
+    /**
+     * The context of a request that any node of the cluster sends to the controller on its own behalf. Such a request
+     * needs no permissions.
+     */
+    public static RequestContext ofNode(ApiKey api, short apiVersion) {
+        return new RequestContext(Connection.OF_NODE, api, apiVersion, 0, "");
+    }
+
+    /** Whether a node of the cluster sent the request on its own behalf, and not for a client. */
+    public boolean isOfNode() {
+        return connection == Connection.OF_NODE;
+    }
+
+    /**
+     * The context of a client's request that another broker has forwarded inside this request. The client's permissions
+     * are checked here, too.
+     */
+    public RequestContext passedOn(ApiKey clientsApi, short clientsVersion, InetAddress clientAddress) {
+        var client = new Connection(
+                connection.id(), listenerName(), clientAddress, connection.thread(), connection.authorizer());
+        return new RequestContext(client, clientsApi, clientsVersion, correlationId, clientId);
+    }
+
+    public String listenerName() {
+        return connection.listenerName();
+    }
+
+    public InetAddress clientAddress() {
+        return connection.clientAddress();
+    }
+
+    public String principal() {
+        return connection.principal();
+    }
+
+    /**
+     * Whether the client may do this with a resource, which need not exist. A handler calls this before it reveals
+     * anything about the resource. If it returns false, the client gets the error {@link ResourceType#refusal}.
+     */
+    public boolean allows(Operation operation, ResourceType type, String name) {
+        return connection.authorizer().allows(this, operation, type, name, true);
+    }
+
+    /**
+     * Like {@link #allows}, but a refusal does not appear in the audit log: because the client did not name the
+     * resource, or because another permission suffices.
+     */
+    public boolean allowsQuietly(Operation operation, ResourceType type, String name) {
+        return connection.authorizer().allows(this, operation, type, name, false);
+    }
+
+    public boolean allowsOnCluster(Operation operation) {
+        return allows(operation, ResourceType.CLUSTER, CLUSTER_NAME);
+    }
+
+    /** Like {@link #allowsQuietly}, for the cluster. */
+    public boolean allowsOnClusterQuietly(Operation operation) {
+        return allowsQuietly(operation, ResourceType.CLUSTER, CLUSTER_NAME);
+    }
+
+    /** Whether the client may do this with at least one resource of this type, existing or not. */
+    public boolean allowsAny(Operation operation, ResourceType type) {
+        return connection.authorizer().allowsAny(this, operation, type);
+    }
+
+    /** The connection's own thread {@code io-n}. {@link Handler#handle} may be called on another one. */
+    public Executor thread() {
+        return connection.thread();
+    }
+
+    /** Names the request in a log line. */
+    public String describe() {
+        return api + " v" + apiVersion + " (correlation id " + correlationId + ", client id " + clientId + ", from "
+                + clientAddress().getHostAddress() + ")";
+    }
+}

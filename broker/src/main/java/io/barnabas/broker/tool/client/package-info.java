@@ -1,5 +1,0 @@
-/**
- * A small client of Kafka's protocol for command-line programs. It runs on the thread that calls it, has no threads of
- * its own, and one request at a time per broker.
- */
-package io.barnabas.broker.tool.client;

@@ -1,0 +1,247 @@
+package io.barnabas.broker.tool;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.DescribeClusterRequest;
+import io.barnabas.protocol.message.DescribeClusterResponse;
+import io.barnabas.protocol.message.DescribeConfigsRequest;
+import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
+import io.barnabas.protocol.message.DescribeConfigsResponse;
+import io.barnabas.protocol.message.DescribeLogDirsRequest;
+import io.barnabas.protocol.message.DescribeLogDirsResponse;
+import io.barnabas.protocol.message.DescribeQuorumRequest;
+import io.barnabas.protocol.message.DescribeQuorumResponse;
+import io.barnabas.protocol.message.ListOffsetsRequest;
+import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
+import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
+import io.barnabas.protocol.message.ListOffsetsResponse;
+import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+
+/** Finds out the state of a cluster with requests that any Kafka client may send. */
+final class ClusterQuestions {
+    /** A node that takes longer does not work. */
+    private static final int ANSWER_MS = 10_000;
+    /** Without an active controller, a broker waits longer for one than an operator wants to wait for the report. */
+    private static final int CONTROLLER_MS = 5_000;
+
+    /** A controller that has not fetched metadata for this long does not work. */
+    private static final long SILENCE_MS = 5_000;
+
+    /** The first version of DescribeCluster that tells of brokers that do not run. */
+    private static final int TELLS_FENCED_BROKERS = 2;
+
+    private static final byte TOPIC = 2;
+    /** With this replica id, every replica returns its log end offset, not only the leader. */
+    private static final int DEBUGGING_CONSUMER = -2;
+
+    private static final long LATEST = -1;
+    private static final String MIN_INSYNC = "min.insync.replicas";
+
+    /** The nodes by id; further nodes are added when a broker's response names them. */
+    private final Map<Integer, HostPort> addresses;
+
+    private final IntFunction<Duration> ages;
+    private final Consumer<String> notices;
+
+    /**
+     * @param ages how long the process of a node runs; null if unknown
+     * @param notices gets a sentence for the user if a node takes long to answer
+     */
+    ClusterQuestions(Map<Integer, HostPort> addresses, IntFunction<Duration> ages, Consumer<String> notices) {
+        this.addresses = new TreeMap<>(addresses);
+        this.ages = ages;
+        this.notices = notices;
+    }
+
+    /**
+     * Gets the metadata from the first node that answers, and the log end offsets from each node.
+     *
+     * @param bootstrap the nodes to try first
+     * @throws ApiException if no node answers
+     */
+    ClusterState ask(List<HostPort> bootstrap) {
+        var failures = new ArrayList<String>();
+        for (var address : bootstrap) {
+            try (var broker = client(address)) {
+                return ask(broker, address);
+            } catch (ApiException e) {
+                failures.add(e.getMessage());
+            }
+        }
+        throw new ApiException(
+                ErrorCode.BROKER_NOT_AVAILABLE, "No node of the cluster answers. " + String.join(" ", failures));
+    }
+
+    /** For questions to one node only. */
+    private Client client(HostPort address) {
+        return client(address, ANSWER_MS);
+    }
+
+    private Client client(HostPort address, int answerMs) {
+        var client = new Client(List.of(address), "barnabas", 0, 0, answerMs);
+        client.onLongWait(notices);
+        return client;
+    }
+
+    private ClusterState ask(Client broker, HostPort address) {
+        // Without an active controller, only a cluster on this machine has known nodes.
+        List<Integer> voters = List.copyOf(addresses.keySet());
+        var metadata = broker.metadata(null, false);
+        var minInsync = minInsync(broker, metadata.topics());
+        var unfenced = new ArrayList<Integer>();
+        DescribeClusterResponse cluster = broker.ask(new DescribeClusterRequest()
+                .includeFencedBrokers(broker.supports(ApiKey.DESCRIBE_CLUSTER, TELLS_FENCED_BROKERS)));
+        for (var node : cluster.brokers()) {
+            addresses.put(node.brokerId(), new HostPort(node.host(), node.port()));
+            if (!node.isFenced()) {
+                unfenced.add(node.brokerId());
+            }
+        }
+
+        int controller = -1;
+        var silent = new ArrayList<Integer>();
+        var quorum = quorum(address);
+        if (quorum.errorCode() == ErrorCode.NONE.code()) {
+            var state = quorum.topics().get(0).partitions().get(0);
+            controller = state.leaderId();
+            voters = state.currentVoters().stream()
+                    .map(DescribeQuorumResponse.ReplicaState::replicaId)
+                    .toList();
+            // The active controller itself has fetched just now.
+            long nowMs = state.currentVoters().stream()
+                    .mapToLong(DescribeQuorumResponse.ReplicaState::lastFetchTimestamp)
+                    .max()
+                    .orElse(0);
+            state.currentVoters().stream()
+                    .filter(voter ->
+                            voter.replicaId() != state.leaderId() && voter.lastFetchTimestamp() < nowMs - SILENCE_MS)
+                    .forEach(voter -> silent.add(voter.replicaId()));
+        }
+
+        var ends = new HashMap<Integer, Map<String, Long>>();
+        var nodes = new ArrayList<ClusterState.Node>();
+        for (var node : addresses.entrySet()) {
+            int id = node.getKey();
+            var status = ClusterState.Status.DOWN;
+            List<String> failedDirs = List.of();
+            try {
+                ends.put(id, logEnds(node.getValue(), id, metadata.topics()));
+                status = unfenced.contains(id) ? ClusterState.Status.UP : ClusterState.Status.FENCED;
+                failedDirs = failedDirs(node.getValue());
+            } catch (ApiException noAnswer) {
+                // The node is down, although the controller may not have noticed yet.
+            }
+            nodes.add(new ClusterState.Node(id, node.getValue().toString(), status, ages.apply(id), failedDirs));
+        }
+        return new ClusterState(nodes, controller, voters, silent, partitions(metadata.topics(), minInsync, ends));
+    }
+
+    /** The controllers; an error if none is active. */
+    private DescribeQuorumResponse quorum(HostPort address) {
+        try (var broker = client(address, CONTROLLER_MS)) {
+            return broker.ask(new DescribeQuorumRequest()
+                    .topics(List.of(new DescribeQuorumRequest.TopicData()
+                            .topicName("__cluster_metadata")
+                            .partitions(List.of(new DescribeQuorumRequest.PartitionData())))));
+        } catch (ApiException noAnswer) {
+            return new DescribeQuorumResponse().errorCode(noAnswer.error().code());
+        }
+    }
+
+    private static Map<String, Integer> minInsync(Client broker, List<MetadataResponseTopic> topics) {
+        var request = new DescribeConfigsRequest()
+                .resources(topics.stream()
+                        .map(topic -> new DescribeConfigsResource()
+                                .resourceType(TOPIC)
+                                .resourceName(topic.name())
+                                .configurationKeys(List.of(MIN_INSYNC)))
+                        .toList());
+        DescribeConfigsResponse response = broker.ask(request);
+        var found = new HashMap<String, Integer>();
+        for (var topic : response.results()) {
+            topic.configs().stream()
+                    .filter(config -> config.name().equals(MIN_INSYNC))
+                    .forEach(config -> found.put(topic.resourceName(), Integer.valueOf(config.value())));
+        }
+        return found;
+    }
+
+    /** The log end offsets of all replicas on a node, by partition. */
+    private Map<String, Long> logEnds(HostPort address, int node, List<MetadataResponseTopic> topics) {
+        var asked = new ArrayList<ListOffsetsTopic>();
+        for (var topic : topics) {
+            var partitions = topic.partitions().stream()
+                    .filter(partition -> partition.replicaNodes().contains(node))
+                    .map(partition -> new ListOffsetsPartition()
+                            .partitionIndex(partition.partitionIndex())
+                            .currentLeaderEpoch(-1)
+                            .timestamp(LATEST))
+                    .toList();
+            if (!partitions.isEmpty()) {
+                asked.add(new ListOffsetsTopic().name(topic.name()).partitions(partitions));
+            }
+        }
+        var ends = new HashMap<String, Long>();
+        try (var broker = client(address)) {
+            ListOffsetsResponse response = broker.ask(
+                    new ListOffsetsRequest().replicaId(DEBUGGING_CONSUMER).topics(asked));
+            for (var topic : response.topics()) {
+                topic.partitions().stream()
+                        .filter(partition -> partition.errorCode() == ErrorCode.NONE.code())
+                        .forEach(partition ->
+                                ends.put(topic.name() + "-" + partition.partitionIndex(), partition.offset()));
+            }
+        }
+        return ends;
+    }
+
+    private List<String> failedDirs(HostPort address) {
+        try (var broker = client(address)) {
+            DescribeLogDirsResponse response = broker.ask(new DescribeLogDirsRequest().topics(List.of()));
+            return response.results().stream()
+                    .filter(dir -> dir.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code())
+                    .map(DescribeLogDirsResponse.DescribeLogDirsResult::logDir)
+                    .toList();
+        }
+    }
+
+    private static List<ClusterState.Partition> partitions(
+            List<MetadataResponseTopic> topics, Map<String, Integer> minInsync, Map<Integer, Map<String, Long>> ends) {
+        var partitions = new ArrayList<ClusterState.Partition>();
+        for (var topic : topics) {
+            for (var partition : topic.partitions()) {
+                var name = topic.name() + "-" + partition.partitionIndex();
+                long leaderEnd =
+                        ends.getOrDefault(partition.leaderId(), Map.of()).getOrDefault(name, 0L);
+                var lags = new HashMap<Integer, Long>();
+                for (int replica : partition.replicaNodes()) {
+                    // A replica whose disk has failed returns no log end offset. It counts as empty.
+                    var known = ends.get(replica);
+                    if (known != null) {
+                        lags.put(replica, Math.max(0, leaderEnd - known.getOrDefault(name, 0L)));
+                    }
+                }
+                partitions.add(new ClusterState.Partition(
+                        name,
+                        partition.leaderId(),
+                        partition.replicaNodes(),
+                        partition.isrNodes(),
+                        minInsync.getOrDefault(topic.name(), 1),
+                        lags));
+            }
+        }
+        return partitions;
+    }
+}

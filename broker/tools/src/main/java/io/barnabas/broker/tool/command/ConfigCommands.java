@@ -1,0 +1,145 @@
+package io.barnabas.broker.tool.command;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.text.Spelling;
+import io.barnabas.broker.text.Table;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
+
+/** {@code barnabas config}. */
+final class ConfigCommands {
+    private static final String ALL_KEYS = "all";
+    /** The name that stands for the defaults of all brokers. */
+    private static final String DEFAULTS = "default";
+
+    static final List<Command> ALL = List.of(
+            new Command(
+                    "config show",
+                    "TYPE NAME",
+                    "Shows settings that are not the default. TYPE is topic, broker or group. The broker \"default\" stands "
+                            + "for all of them.",
+                    parser -> {
+                        Call.json(parser);
+                        parser.accepts(ALL_KEYS, "also shows the defaults");
+                    },
+                    ConfigCommands::show),
+            new Command(
+                    "config set",
+                    "TYPE NAME KEY=VALUE...",
+                    "Changes settings of a topic, broker or group.",
+                    parser -> {},
+                    ConfigCommands::set),
+            new Command(
+                    "config unset",
+                    "TYPE NAME KEY...",
+                    "Resets settings of a topic, broker or group to their defaults.",
+                    parser -> {},
+                    ConfigCommands::unset));
+
+    private ConfigCommands() {}
+
+    private static ConfigAdmin.Type type(Call call) {
+        String word = call.words().get(0);
+        var types = List.of(ConfigAdmin.Type.TOPIC, ConfigAdmin.Type.BROKER, ConfigAdmin.Type.GROUP);
+        return types.stream()
+                .filter(type -> type.name().toLowerCase(Locale.ROOT).equals(word))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("TYPE must be "
+                        + types.stream()
+                                .map(type -> type.name().toLowerCase(Locale.ROOT))
+                                .collect(Collectors.joining(", "))
+                        + ", not " + word + "."));
+    }
+
+    private static String name(Call call) {
+        String name = call.words().get(1);
+        if (type(call) == ConfigAdmin.Type.TOPIC) {
+            call.topics().existing(name);
+        }
+        if (type(call) != ConfigAdmin.Type.BROKER) {
+            return name;
+        }
+        if (!name.equals(DEFAULTS) && !name.matches("\\d{1,9}")) {
+            throw new IllegalArgumentException(
+                    "The name of a broker is its id, or " + DEFAULTS + ", not " + name + ".");
+        }
+        return name.equals(DEFAULTS) ? "" : name;
+    }
+
+    private static void show(Call call) {
+        var table = new Table("key", "value", "from");
+        configs(call).stream()
+                .filter(config -> call.has(ALL_KEYS) || !ConfigAdmin.isDefault(config))
+                .sorted(Comparator.comparing(DescribeConfigsResourceResult::name))
+                .forEach(config -> table.row(
+                        config.name(),
+                        config.isSensitive() ? "(secret)" : config.value(),
+                        ConfigAdmin.source(config.configSource())));
+        if (table.isEmpty() && !call.wantsJson()) {
+            call.streams().err().println("All settings have their defaults; --all shows them.");
+        } else {
+            call.print(table);
+        }
+    }
+
+    private static List<String> rest(Call call) {
+        return call.words().subList(2, call.words().size());
+    }
+
+    private static void set(Call call) {
+        Map<String, String> changes = new LinkedHashMap<>();
+        for (var change : rest(call)) {
+            int equals = change.indexOf('=');
+            if (equals < 1) {
+                throw new IllegalArgumentException("KEY=VALUE is needed, not " + change + ".");
+            }
+            changes.put(change.substring(0, equals), change.substring(equals + 1));
+        }
+        alter(call, changes);
+    }
+
+    private static void unset(Call call) {
+        Map<String, String> changes = new LinkedHashMap<>();
+        rest(call).forEach(key -> changes.put(key, null));
+        // Brokers refuse to set a key that does not exist, but accept its removal. Only running brokers show their
+        // keys,
+        // so this looks at those of topics only.
+        if (type(call) == ConfigAdmin.Type.TOPIC) {
+            checkExist(changes.keySet(), call);
+        }
+        alter(call, changes);
+    }
+
+    private static void checkExist(Set<String> keys, Call call) {
+        var existing =
+                configs(call).stream().map(DescribeConfigsResourceResult::name).toList();
+        for (var key : keys) {
+            if (!existing.contains(key)) {
+                throw new ApiException(
+                        ErrorCode.INVALID_CONFIG,
+                        "There is no setting " + key + "." + Spelling.suggestion(key, existing));
+            }
+        }
+    }
+
+    private static List<DescribeConfigsResourceResult> configs(Call call) {
+        return new ConfigAdmin(call.client())
+                .describe(type(call), List.of(name(call)), false)
+                .get(0)
+                .configs();
+    }
+
+    private static void alter(Call call, Map<String, String> changes) {
+        new ConfigAdmin(call.client()).alter(type(call), name(call), changes);
+        call.out().println("Changed " + String.join(", ", changes.keySet()) + ".");
+    }
+}

@@ -1,0 +1,99 @@
+package io.barnabas.broker.tool.command;
+
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.broker.text.Json;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.record.Record;
+import io.barnabas.protocol.record.TimestampType;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Prints records as raw bytes or as JSON. */
+final class RecordPrinter implements PartitionReader.Sink {
+    private final PrintStream out;
+    private final boolean json;
+    private final boolean keys;
+    private long left;
+
+    /** @param max how many records to print */
+    RecordPrinter(PrintStream out, boolean json, boolean keys, long max) {
+        this.out = out;
+        this.json = json;
+        this.keys = keys;
+        left = max;
+    }
+
+    /** Whether more records should be printed, and the output is still open. */
+    boolean wantsMore() {
+        return left > 0 && !out.checkError();
+    }
+
+    void flush() {
+        out.flush();
+    }
+
+    @Override
+    public boolean accept(TopicPartition partition, Record record, TimestampType type) {
+        if (left == 0) {
+            return false;
+        }
+        left--;
+        if (json) {
+            var line = new StringBuilder();
+            Json.write(describe(partition, record), line);
+            out.print(line.append('\n'));
+        } else {
+            if (keys) {
+                write(record.key());
+                out.write('\t');
+            }
+            write(record.value());
+            out.write('\n');
+        }
+        return true;
+    }
+
+    private void write(ByteBuffer bytes) {
+        if (bytes == null) {
+            out.print("null");
+        } else if (bytes.hasArray()) {
+            out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        } else {
+            byte[] copy = new byte[bytes.remaining()];
+            bytes.duplicate().get(copy);
+            out.write(copy, 0, copy.length);
+        }
+    }
+
+    private static Map<String, Object> describe(TopicPartition partition, Record record) {
+        Map<String, Object> described = new LinkedHashMap<>();
+        described.put("topic", partition.topic());
+        described.put("partition", partition.partition());
+        described.put("offset", record.offset());
+        described.put("timestamp", record.timestamp());
+        put(described, "key", record.key());
+        put(described, "value", record.value());
+        if (!record.headers().isEmpty()) {
+            Map<String, Object> headers = new LinkedHashMap<>();
+            record.headers().forEach(header -> put(headers, header.name(), header.value()));
+            described.put("headers", headers);
+        }
+        return described;
+    }
+
+    /** Bytes that are no UTF-8 text become {@code {"base64": "..."}}. */
+    private static void put(Map<String, Object> to, String name, ByteBuffer bytes) {
+        try {
+            to.put(name, bytes == null ? null : UTF_8.newDecoder().decode(bytes.duplicate()));
+        } catch (CharacterCodingException e) {
+            to.put(name, Map.of("base64", UTF_8.decode(Base64.getEncoder().encode(bytes.duplicate()))));
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package io.barnabas.broker.tool.command;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.barnabas.broker.client.PartitionSizes;
+import io.barnabas.broker.client.TopicAdmin;
+import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.text.Json;
+import io.barnabas.broker.text.Size;
+import io.barnabas.broker.text.Table;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import joptsimple.OptionParser;
+
+/** {@code barnabas topic}. */
+final class TopicCommands {
+    private static final String PARTITIONS = "partitions";
+    private static final String REPLICAS = "replicas";
+    private static final String KAFKAS_NAME_FOR_REPLICAS = "replication-factor";
+    private static final String CONFIG = "config";
+    private static final String IF_NOT_EXISTS = "if-not-exists";
+    private static final String IF_EXISTS = "if-exists";
+    private static final String INTERNAL = "internal";
+
+    static final List<Command> ALL = List.of(
+            new Command("topic list", "", "Lists the topics.", TopicCommands::listOptions, TopicCommands::list),
+            new Command(
+                    "topic describe",
+                    "TOPIC",
+                    "Shows the partitions of a topic, with their brokers and offsets.",
+                    Call::json,
+                    TopicCommands::describe),
+            new Command(
+                    "topic create", "TOPIC...", "Creates topics.", TopicCommands::createOptions, TopicCommands::create),
+            new Command(
+                    "topic grow",
+                    "TOPIC PARTITIONS",
+                    "Gives a topic more partitions. Keys may then belong to other partitions than before.",
+                    parser -> {},
+                    TopicCommands::grow),
+            new Command(
+                    "topic delete",
+                    "TOPIC...",
+                    "Deletes topics with all their records.",
+                    parser -> parser.accepts(IF_EXISTS, "ignores topics that do not exist"),
+                    TopicCommands::delete));
+
+    private TopicCommands() {}
+
+    private static void listOptions(OptionParser parser) {
+        Call.json(parser);
+        parser.accepts(INTERNAL, "also lists the topics in which Kafka keeps its own state");
+    }
+
+    private static void list(Call call) {
+        var topics = new ArrayList<>(call.topics().all().values());
+        topics.removeIf(topic -> topic.isInternal() && !call.has(INTERNAL));
+        var silent = silentBrokers(call);
+        var available = topics.stream()
+                .flatMap(topic -> partitions(topic, silent).stream())
+                .toList();
+        var counts = counts(call.topics(), available);
+        var sizes = PartitionSizes.read(call.client(), silent);
+        var table = new Table("topic", "partitions", "replicas", "records", "size");
+        for (var topic : topics) {
+            var partitions = partitions(topic, silent);
+            table.row(
+                    topic.name(),
+                    topic.partitions().size(),
+                    topic.partitions().get(0).replicaNodes().size(),
+                    partitions.size() < topic.partitions().size() ? null : sum(partitions, counts),
+                    new Size(sum(all(topic), sizes)));
+        }
+        if (table.isEmpty() && !call.wantsJson()) {
+            call.streams().err().println("There are no topics yet.");
+        } else {
+            call.print(table);
+        }
+    }
+
+    private static Set<Integer> silentBrokers(Call call) {
+        var silent = call.client().silentBrokers();
+        if (!silent.isEmpty()) {
+            call.streams().err().println("The brokers " + silent + " do not answer, so some numbers are unknown.");
+        }
+        return silent;
+    }
+
+    private static List<TopicPartition> all(MetadataResponseTopic topic) {
+        return topic.partitions().stream()
+                .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex()))
+                .toList();
+    }
+
+    /** The partitions whose leader can be asked. */
+    private static List<TopicPartition> partitions(MetadataResponseTopic topic, Set<Integer> silent) {
+        return topic.partitions().stream()
+                .filter(partition -> partition.leaderId() >= 0 && !silent.contains(partition.leaderId()))
+                .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex()))
+                .toList();
+    }
+
+    /** How many offsets each partition has. Compaction and transactions leave gaps, so there may be fewer records. */
+    private static Map<TopicPartition, Long> counts(Topics topics, Collection<TopicPartition> partitions) {
+        var counts = topics.offsets(partitions, Topics.LATEST);
+        topics.offsets(partitions, Topics.EARLIEST)
+                .forEach((partition, first) -> counts.merge(partition, -first, Long::sum));
+        return counts;
+    }
+
+    private static long sum(Collection<TopicPartition> partitions, Map<TopicPartition, Long> values) {
+        return partitions.stream()
+                .mapToLong(partition -> values.getOrDefault(partition, 0L))
+                .sum();
+    }
+
+    private static void describe(Call call) {
+        String name = call.words().get(0);
+        var topic = call.topics().existing(name);
+        var silent = silentBrokers(call);
+        var partitions = partitions(topic, silent);
+        var first = call.topics().offsets(partitions, Topics.EARLIEST);
+        var end = call.topics().offsets(partitions, Topics.LATEST);
+        var sizes = PartitionSizes.read(call.client(), silent);
+        var table = new Table("partition", "leader", "replicas", "inSync", "firstOffset", "endOffset", "size");
+        for (var partition : topic.partitions()) {
+            var id = new TopicPartition(name, partition.partitionIndex());
+            table.row(
+                    partition.partitionIndex(),
+                    partition.leaderId() < 0 ? null : partition.leaderId(),
+                    partition.replicaNodes(),
+                    partition.isrNodes(),
+                    first.get(id),
+                    end.get(id),
+                    new Size(sizes.getOrDefault(id, 0L)));
+        }
+        if (call.wantsJson()) {
+            Map<String, Object> whole = new LinkedHashMap<>();
+            whole.put("topic", name);
+            whole.put("id", topic.topicId());
+            whole.put("partitions", table.maps());
+            var text = new StringBuilder();
+            Json.write(whole, text);
+            call.out().println(text);
+        } else {
+            call.out().println("topic " + name + ", id " + topic.topicId() + "\n");
+            table.lines().forEach(call.out()::println);
+        }
+    }
+
+    private static void createOptions(OptionParser parser) {
+        parser.accepts(PARTITIONS, "how many partitions; num.partitions of the cluster if not given")
+                .withRequiredArg()
+                .describedAs("N");
+        parser.acceptsAll(
+                        List.of(REPLICAS, KAFKAS_NAME_FOR_REPLICAS),
+                        "how many replicas of each; default.replication.factor of the cluster if not given")
+                .withRequiredArg()
+                .describedAs("N");
+        parser.accepts(CONFIG, "a setting of the topic; may be given several times")
+                .withRequiredArg()
+                .describedAs("KEY=VALUE");
+        parser.accepts(IF_NOT_EXISTS, "ignores topics that exist already");
+    }
+
+    private static void create(Call call) {
+        Map<String, String> configs = new LinkedHashMap<>();
+        for (var config : call.values(CONFIG)) {
+            int equals = config.indexOf('=');
+            if (equals < 1) {
+                throw new IllegalArgumentException("--config needs KEY=VALUE, not " + config + ".");
+            }
+            configs.put(config.substring(0, equals), config.substring(equals + 1));
+        }
+        int partitions = call.number(PARTITIONS).orElse(TopicAdmin.DEFAULT);
+        int replicas = call.number(REPLICAS).orElse(TopicAdmin.DEFAULT);
+        var admin = new TopicAdmin(call.client());
+        for (var name : call.words()) {
+            try {
+                int created = admin.create(name, partitions, replicas, List.of(), configs)
+                        .numPartitions();
+                call.out()
+                        .println("Created topic " + name + " with " + created
+                                + (created == 1 ? " partition." : " partitions."));
+            } catch (ApiException e) {
+                if (e.error() != ErrorCode.TOPIC_ALREADY_EXISTS || !call.has(IF_NOT_EXISTS)) {
+                    throw e;
+                }
+                call.out().println("Topic " + name + " exists already.");
+            }
+        }
+    }
+
+    private static void grow(Call call) {
+        String name = call.words().get(0);
+        int partitions;
+        try {
+            partitions = Integer.parseInt(call.words().get(1));
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "PARTITIONS must be a whole number, not " + call.words().get(1) + ".");
+        }
+        call.topics().existing(name);
+        new TopicAdmin(call.client()).grow(name, partitions, List.of());
+        call.out().println("Topic " + name + " has " + partitions + " partitions now.");
+    }
+
+    private static void delete(Call call) {
+        var admin = new TopicAdmin(call.client());
+        for (var name : call.words()) {
+            try {
+                admin.delete(name);
+                call.out().println("Deleted topic " + name + ".");
+            } catch (ApiException e) {
+                if (e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+                    throw e;
+                }
+                if (!call.has(IF_EXISTS)) {
+                    throw call.topics().missing(name);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.barnabas.broker.tool.script;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+import io.barnabas.broker.client.GroupAdmin;
+import io.barnabas.broker.client.GroupOffsets;
+import io.barnabas.broker.client.OffsetReset;
+import io.barnabas.broker.client.Topics;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
+
+/** {@code kafka-consumer-groups.sh --reset-offsets}. */
+final class GroupOffsetResets {
+    private static final String[] TARGETS = {
+        "to-offset", "shift-by", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "from-file"
+    };
+
+    private final ScriptCall call;
+
+    GroupOffsetResets(ScriptCall call) {
+        this.call = call;
+    }
+
+    static void check(ScriptCall call) {
+        if (call.has("dry-run") && call.has("execute")) {
+            throw new UsageException("Option [reset-offsets] only accepts one of [execute] and [dry-run]");
+        }
+        if (!call.has("dry-run") && !call.has("execute")) {
+            call.streams().err().println("WARN: Nothing is changed without --execute.");
+        }
+        for (var target : TARGETS) {
+            call.exclude(
+                    target,
+                    Arrays.stream(TARGETS)
+                            .filter(other -> !other.equals(target))
+                            .toArray(String[]::new));
+        }
+    }
+
+    /** Reads "TOPIC" or "TOPIC:0,1". */
+    static List<TopicPartition> partitions(ScriptCall call, String text) {
+        if (!text.contains(":")) {
+            var topic = call.topics().all().get(text);
+            if (topic == null) {
+                throw new ApiException(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.message());
+            }
+            return IntStream.range(0, topic.partitions().size())
+                    .mapToObj(partition -> new TopicPartition(text, partition))
+                    .toList();
+        }
+        String[] parts = text.split(":");
+        if (parts.length != 2) {
+            throw new UsageException("Invalid topic arg '" + text + "', expected topic name and partitions");
+        }
+        return Arrays.stream(parts[1].split(","))
+                .map(partition -> {
+                    if (!partition.matches("-?\\d{1,9}")) {
+                        throw new UsageException(
+                                "Invalid partition '" + partition + "' specified in topic arg '" + text + "''");
+                    }
+                    return new TopicPartition(parts[0], Integer.parseInt(partition));
+                })
+                .toList();
+    }
+
+    void run(List<String> groups) throws IOException {
+        Map<String, Map<TopicPartition, Long>> plans = new HashMap<>();
+        for (var group : groups) {
+            String state = state(group);
+            if (!state.equals("Empty") && !state.equals("Dead")) {
+                KafkaConsumerGroups.error(
+                        call,
+                        "Assignments can only be reset if the group '" + group
+                                + "' is inactive, but the current state is " + state + ".");
+                plans.put(group, Map.of());
+                continue;
+            }
+            var offsets = new GroupOffsets(call.client(), call.topics(), group);
+            var plan = plan(group, offsets);
+            if (call.has("execute") && !plan.isEmpty()) {
+                offsets.commit(plan);
+            }
+            plans.put(group, plan);
+        }
+        if (call.has("export")) {
+            plans.forEach((group, plan) -> plan.forEach((partition, offset) -> call.out()
+                    .println((groups.size() == 1 && call.has("group") ? "" : group + ",") + partition.topic() + ","
+                            + partition.partition() + "," + offset)));
+        } else {
+            var columns = new Columns(new String[] {"GROUP", "TOPIC", "PARTITION", "NEW-OFFSET"}, 15, 15, 10, 0);
+            plans.forEach((group, plan) -> plan.forEach(
+                    (partition, offset) -> columns.row(group, partition.topic(), partition.partition(), offset)));
+            if (!plans.isEmpty()) {
+                columns.print(call.out());
+            }
+        }
+        call.out().println();
+    }
+
+    private String state(String group) throws IOException {
+        try {
+            return new GroupAdmin(call.client()).describe(group).state();
+        } catch (ApiException e) {
+            if (e.error() == ErrorCode.GROUP_ID_NOT_FOUND) {
+                return "Dead";
+            }
+            throw e;
+        }
+    }
+
+    private Map<TopicPartition, Long> plan(String group, GroupOffsets offsets) throws IOException {
+        Collection<TopicPartition> partitions = new TreeSet<>();
+        if (call.has("all-topics")) {
+            partitions.addAll(offsets.committed().keySet());
+        } else if (call.has("topic")) {
+            call.values("topic").forEach(topic -> partitions.addAll(partitions(call, topic)));
+        } else if (!call.has("from-file")) {
+            throw new UsageException("One of the reset scopes should be defined: --all-topics, --topic.");
+        }
+        var reset = new OffsetReset(call.topics(), partitions);
+        if (call.has("to-offset")) {
+            return reset.toOffset(wholeNumber("to-offset"));
+        } else if (call.has("to-earliest")) {
+            return reset.toTime(Topics.EARLIEST);
+        } else if (call.has("to-latest")) {
+            return reset.toTime(Topics.LATEST);
+        } else if (call.has("shift-by")) {
+            return reset.shifted(offsets.committed(), wholeNumber("shift-by"));
+        } else if (call.has("to-datetime")) {
+            return toTime(reset, partitions, time(call.value("to-datetime").orElseThrow()));
+        } else if (call.has("by-duration")) {
+            long agoMs = duration(call.value("by-duration").orElseThrow()).toMillis();
+            return toTime(reset, partitions, System.currentTimeMillis() - agoMs);
+        } else if (call.has("from-file")) {
+            return reset.within(fromFile(group));
+        } else if (call.has("to-current")) {
+            return reset.toCurrent(offsets.committed());
+        }
+        throw new UsageException("Option '[reset-offsets]' requires one of the following scenarios: ["
+                + String.join("], [", TARGETS) + "]");
+    }
+
+    private Map<TopicPartition, Long> toTime(OffsetReset reset, Collection<TopicPartition> partitions, long time) {
+        call.topics().offsets(partitions, time).forEach((partition, offset) -> {
+            if (offset < 0) {
+                call.out()
+                        .println("\nWarn: Partition " + partition.partition() + " from topic " + partition.topic()
+                                + " is empty. Falling back to latest known offset.");
+            }
+        });
+        return reset.toTime(time);
+    }
+
+    private long wholeNumber(String option) {
+        String text = call.value(option).orElseThrow();
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new UsageException("Cannot parse argument '" + text + "' of option " + option);
+        }
+    }
+
+    private static Duration duration(String text) {
+        try {
+            return Duration.parse(text);
+        } catch (DateTimeException e) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "Text cannot be parsed to a Duration");
+        }
+    }
+
+    /** A time without a zone is in UTC, as in Kafka. */
+    private static long time(String text) {
+        if (!text.contains("T")) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST,
+                    "java.text.ParseException: Error parsing timestamp. It does not contain a 'T' according to ISO8601"
+                            + " format");
+        }
+        try {
+            return text.matches(".*(Z|[+-]\\d\\d:?\\d\\d)$")
+                    ? OffsetDateTime.parse(text.replaceAll("([+-]\\d\\d)(\\d\\d)$", "$1:$2"))
+                            .toInstant()
+                            .toEpochMilli()
+                    : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC).toEpochMilli();
+        } catch (DateTimeException e) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, "java.text.ParseException: " + e.getMessage());
+        }
+    }
+
+    /** Reads lines "topic,partition,offset" or "group,topic,partition,offset". */
+    private Map<TopicPartition, Long> fromFile(String group) throws IOException {
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
+        for (var line : Files.readAllLines(Path.of(call.value("from-file").orElseThrow()))) {
+            String[] cells = line.trim().split(",");
+            int first = cells.length - 3;
+            if (first < 0 || first > 1 || !(cells[first + 1] + cells[first + 2]).matches("\\d+")) {
+                throw new IOException("The line \"" + line + "\" is not TOPIC,PARTITION,OFFSET.");
+            }
+            if (first == 0 || cells[0].equals(group)) {
+                offsets.put(
+                        new TopicPartition(cells[first], Integer.parseInt(cells[first + 1])),
+                        Long.parseLong(cells[first + 2]));
+            }
+        }
+        if (offsets.isEmpty()) {
+            KafkaConsumerGroups.error(call, "No reset plan for group " + group + " found.");
+        }
+        return offsets;
+    }
+}

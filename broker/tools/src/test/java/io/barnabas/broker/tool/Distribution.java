@@ -1,0 +1,63 @@
+package io.barnabas.broker.tool;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Runs the scripts of the distribution that the package phase has just unpacked. */
+final class Distribution {
+    static final Path BIN = bin();
+
+    record Answer(int code, String text) {}
+
+    private Distribution() {}
+
+    private static Path bin() {
+        try (var found = Files.find(Path.of("../target"), 4, (path, attributes) -> path.endsWith("bin/barnabas"))) {
+            return found.findFirst().orElseThrow().toAbsolutePath().getParent();
+        } catch (IOException e) {
+            throw new IllegalStateException("No unpacked distribution under target", e);
+        }
+    }
+
+    static Answer run(Path dir, Map<String, String> environment, Path script, String... args) throws Exception {
+        return run(
+                dir,
+                environment,
+                Stream.concat(Stream.of(script.toString()), Stream.of(args)).toList());
+    }
+
+    /** Runs a command in a directory, with the Java of this test. */
+    static Answer run(Path dir, Map<String, String> environment, List<String> command) throws Exception {
+        var output = dir.resolve("output");
+        var builder = new ProcessBuilder(command)
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().putAll(environment);
+        var process = builder.start();
+        try {
+            assertTrue(process.waitFor(60, TimeUnit.SECONDS), "The script did not end in time");
+        } finally {
+            process.destroyForcibly();
+        }
+        return new Answer(process.exitValue(), Files.readString(output, StandardCharsets.UTF_8));
+    }
+
+    static void awaitText(Path file, String text) throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!Files.exists(file) || !Files.readString(file).contains(text)) {
+            assertTrue(System.nanoTime() < deadline, () -> file + " never had: " + text);
+            Thread.sleep(50);
+        }
+    }
+}

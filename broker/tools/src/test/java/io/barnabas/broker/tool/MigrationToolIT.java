@@ -1,0 +1,216 @@
+package io.barnabas.broker.tool;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.Broker;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.controlplane.quorum.MetadataVoter;
+import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.metadata.StoredMetadata;
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.protocol.metadata.ConfigRecord;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Tests bin/barnabas adopt and hand-back without Apache Kafka: an adoption reads the data that a hand-back has written.
+ * {@code MigrationIT} in compat-tests uses data of a real Apache Kafka.
+ */
+class MigrationToolIT {
+    private static final String TOPIC = "moved";
+
+    @TempDir
+    Path home;
+
+    private Path file;
+
+    private record Answer(int code, String out, String err) {}
+
+    @BeforeEach
+    void writeConfiguration() throws IOException {
+        file = configuration("server.properties", "1@127.0.0.1:0");
+    }
+
+    private Path configuration(String name, String voters) throws IOException {
+        return Files.write(
+                home.resolve(name),
+                List.of(
+                        "process.roles=broker,controller",
+                        "node.id=1",
+                        "controller.quorum.voters=" + voters,
+                        "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                        "controller.listener.names=CONTROLLER",
+                        "admin.listeners=",
+                        "transaction.state.log.replication.factor=1",
+                        "transaction.state.log.num.partitions=1",
+                        "transaction.state.log.min.isr=1",
+                        "log.dirs=" + home.resolve("data")));
+    }
+
+    private static Answer run(String command, Path file, String... more) {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        var arguments = new ArrayList<>(List.of(command, file.toString()));
+        arguments.addAll(List.of(more));
+        int code = MigrationTool.run(arguments, new PrintStream(out, true), new PrintStream(err, true));
+        return new Answer(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    private Broker start() {
+        return Broker.start(BrokerConfig.load(file, Map.of()), () -> {});
+    }
+
+    private static Map<String, Object> clientOf(Broker broker) {
+        return Map.of("bootstrap.servers", "127.0.0.1:" + broker.port("PLAINTEXT"));
+    }
+
+    /** The id of the topic. */
+    private static Uuid find(Broker broker) throws Exception {
+        try (var admin = Admin.create(clientOf(broker))) {
+            return admin.describeTopics(List.of(TOPIC))
+                    .allTopicNames()
+                    .get(20, TimeUnit.SECONDS)
+                    .get(TOPIC)
+                    .topicId();
+        }
+    }
+
+    private Uuid makeTopic() throws Exception {
+        try (var broker = start();
+                var admin = Admin.create(clientOf(broker))) {
+            var topic = new NewTopic(TOPIC, 2, (short) 1).configs(Map.of("durability", "fsync", "retention.ms", "-1"));
+            admin.createTopics(List.of(topic)).all().get(20, TimeUnit.SECONDS);
+            return find(broker);
+        }
+    }
+
+    private static void assertRefused(Answer answer, String... words) {
+        assertEquals(1, answer.code(), answer::toString);
+        for (var word : words) {
+            assertTrue(answer.err().contains(word), () -> word + " in " + answer);
+        }
+    }
+
+    /** The advice may be to change the owner of the directory, so it must not name that of the configuration file. */
+    @Test
+    void storedKeysThatKafka4RemovedAreReported() throws Exception {
+        makeTopic();
+        var config = BrokerConfig.load(file, Map.of());
+        var ofKafka3 = new ConfigRecord()
+                .resourceType(ResourceType.TOPIC.id())
+                .resourceName(TOPIC)
+                .name("message.format.version")
+                .value("3.0");
+        try (var stored = StoredMetadata.open(MetadataVoter.stopped(config, DirectoryIdentity.ensure(config)))) {
+            stored.append(Stream.of(ofKafka3));
+        }
+        assertEquals(0, run("hand-back", file, "--yes").code());
+        var report = run("adopt", file);
+        assertTrue(report.out().contains("Topic moved: message.format.version will be ignored"), report::toString);
+    }
+
+    @Test
+    void errorsAreAboutTheDataAndNotAboutTheConfiguration() {
+        var data = home.resolve("data");
+        var config = BrokerConfig.load(file, Map.of());
+        assertEquals(
+                data,
+                MigrationTool.directoryOf(
+                        new AccessDeniedException(data.resolve(".lock").toString()), config));
+        assertEquals(data, MigrationTool.directoryOf(new IOException("No space left on device"), config));
+    }
+
+    @Test
+    void dataAreHandedBackAndAdoptedAgain() throws Exception {
+        var topic = makeTopic();
+        assertTrue(run("hand-back", file).out().contains("Nothing was changed"));
+        try (var broker = start()) {
+            assertEquals(topic, find(broker));
+        }
+        assertEquals(0, run("hand-back", file, "--yes").code());
+        assertThrows(ConfigException.class, this::start);
+        assertRefused(run("hand-back", file), "belong to Apache Kafka already");
+
+        var report = run("adopt", file);
+        assertEquals(0, report.code(), report::toString);
+        assertTrue(report.out().contains("topics (1) with their ids, partitions (2)"), report::out);
+        assertFalse(report.out().contains("durability"), report::out);
+        assertThrows(ConfigException.class, this::start);
+        var done = run("adopt", file, "--yes");
+        assertEquals(0, done.code(), done::toString);
+        assertRefused(run("adopt", file), "belong to Barnabas already");
+        try (var broker = start()) {
+            assertEquals(topic, find(broker));
+        }
+    }
+
+    @Test
+    void aWrongFileIsNamed() throws Exception {
+        var missing = home.resolve("missing");
+        var text = Files.writeString(home.resolve("text"), "Dear operator,\n");
+        for (var wrong : List.of(missing, text, home)) {
+            assertRefused(run("adopt", wrong), wrong.toString());
+            assertRefused(run("hand-back", wrong), wrong.toString());
+        }
+        assertRefused(run("adopt", file), file.toString());
+    }
+
+    @Test
+    void dataThatCannotBeMovedAreRefusedWithAdvice() throws Exception {
+        assertRefused(run("adopt", file), "no data of a broker", "configuration file");
+        makeTopic();
+        try (var broker = start()) {
+            assertRefused(run("hand-back", file), "is running", "Stop it");
+            try (var producer = new KafkaProducer<>(
+                    Map.of(
+                            "bootstrap.servers",
+                            "127.0.0.1:" + broker.port("PLAINTEXT"),
+                            "transactional.id",
+                            "the-id",
+                            "delivery.timeout.ms",
+                            "20000",
+                            "request.timeout.ms",
+                            "10000"),
+                    new StringSerializer(),
+                    new StringSerializer())) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(TOPIC, "open")).get(20, TimeUnit.SECONDS);
+                broker.close();
+                producer.close(Duration.ZERO);
+            }
+        }
+        assertRefused(run("hand-back", file, "--yes"), "the-id", "not ended");
+        assertRefused(
+                run("hand-back", configuration("three.properties", "1@127.0.0.1:0,2@127.0.0.1:1,3@127.0.0.1:2")),
+                "several controllers");
+        Files.delete(home.resolve("data").resolve(".kafka_cleanshutdown"));
+        assertRefused(run("hand-back", file, "--yes"), "did not end cleanly", "barnabas stop");
+        start().close();
+    }
+}

@@ -1,0 +1,46 @@
+package io.barnabas.broker.tool;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+/** The dependency rules of the tools. */
+class ToolsArchitectureTest {
+    private static JavaClasses classes;
+
+    @BeforeAll
+    static void read() {
+        classes = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .importPackages("io.barnabas.broker.tool", "io.barnabas.broker.migration");
+    }
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching("io.barnabas.(**)").should().beFreeOfCycles().check(classes);
+        slices().matching("io.barnabas.broker.(*)..").should().beFreeOfCycles().check(classes);
+    }
+
+    /** With so few dependencies, the tools start fast and work with any broker. */
+    @Test
+    void commandLineToolsDependOnTheProtocolOnly() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("..tool.command..", "..tool.script..", "..tool.terminal..")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.barnabas..")
+                        .and(resideOutsideOfPackages(
+                                "io.barnabas.protocol..",
+                                "io.barnabas.broker.client..",
+                                "io.barnabas.broker.text..",
+                                "io.barnabas.broker.tool..")))
+                .check(classes);
+    }
+}
