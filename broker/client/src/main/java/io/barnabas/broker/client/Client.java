@@ -18,6 +18,8 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.DescribeClusterRequest;
+import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.FindCoordinatorResponse;
 import io.barnabas.protocol.message.MetadataRequest;
@@ -37,6 +39,8 @@ public final class Client implements AutoCloseable {
     public static final int REQUEST_TIMEOUT_MS = 30_000;
 
     private static final int PAUSE_MS = 100;
+    private static final byte BROKERS = 1;
+    private static final byte CONTROLLERS = 2;
     private static final Set<ErrorCode> TEMPORARY = EnumSet.of(
             ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
             ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -55,6 +59,7 @@ public final class Client implements AutoCloseable {
     private final Map<Integer, Connection> connections = new HashMap<>();
     private final Map<String, Integer> coordinators = new HashMap<>();
     private Connection first;
+    private boolean talksToControllers;
     private Consumer<String> notices = notice -> {};
 
     /**
@@ -92,6 +97,35 @@ public final class Client implements AutoCloseable {
         notices = newNotices;
     }
 
+    /**
+     * Takes the bootstrap addresses as those of controllers. Node ids then mean controllers, and a request for no
+     * particular node goes to the active one. Call this before the first request.
+     */
+    public void useControllers() {
+        talksToControllers = true;
+    }
+
+    /** Describes the brokers, or the controllers after {@link #useControllers}, and updates their addresses. */
+    public DescribeClusterResponse describeCluster() {
+        return withRetries(this::askForNodes);
+    }
+
+    private DescribeClusterResponse askForNodes() {
+        DescribeClusterResponse cluster =
+                call(first(), new DescribeClusterRequest().endpointType(talksToControllers ? CONTROLLERS : BROKERS));
+        check(cluster.errorCode(), cluster.errorMessage());
+        cluster.brokers().forEach(node -> rememberAddress(node.brokerId(), node.host(), node.port()));
+        return cluster;
+    }
+
+    private Connection activeController() {
+        int active = askForNodes().controllerId();
+        if (!addresses.containsKey(active)) {
+            throw new ApiException(ErrorCode.NETWORK_EXCEPTION, "No controller is active.");
+        }
+        return node(active);
+    }
+
     private void rememberAddress(int nodeId, String host, int port) {
         addresses.put(nodeId, fixedAddresses.getOrDefault(nodeId, new HostPort(host, port)));
     }
@@ -102,7 +136,7 @@ public final class Client implements AutoCloseable {
 
     /** Sends a request to any broker. Brokers forward requests that need the controller. */
     public <R extends ApiMessage> R ask(ApiMessage request) {
-        return withRetries(() -> call(first(), request));
+        return withRetries(() -> call(talksToControllers ? activeController() : first(), request));
     }
 
     /** Sends a request to one broker. */
@@ -194,7 +228,9 @@ public final class Client implements AutoCloseable {
     Connection node(int nodeId) {
         var connection = connections.get(nodeId);
         if (connection == null) {
-            if (!addresses.containsKey(nodeId)) {
+            if (!addresses.containsKey(nodeId) && talksToControllers) {
+                describeCluster();
+            } else if (!addresses.containsKey(nodeId)) {
                 metadata(List.of(), false);
             }
             var address = addresses.get(nodeId);

@@ -10,6 +10,9 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
+
 /**
  * Settings of Kafka's clients that somebody passes to a script. Some are used. Some have no visible effect, such as
  * buffer sizes, and are ignored. All others are refused, because ignoring them could do harm.
@@ -126,6 +129,16 @@ final class ClientSettings {
             values.put(pair.substring(0, equals), pair.substring(equals + 1));
         }
         return values;
+    }
+
+    /**
+     * Creates a client for administration, with the client id and the time limits of these settings.
+     *
+     * @param clientId used if the settings have none
+     */
+    Client adminClient(List<HostPort> bootstrap, String clientId) {
+        int limitMs = get("default.api.timeout.ms").map(String::trim).map(Integer::parseInt).orElse(60_000);
+        return new Client(bootstrap, get("client.id").orElse(clientId), limitMs, limitMs);
     }
 
     Optional<String> get(String key) {
