@@ -61,8 +61,9 @@
     <zstd-jni.version>1.5.7-17</zstd-jni.version>
     <lz4-java.version>1.11.2</lz4-java.version>
     <snappy-java.version>1.1.10.7</snappy-java.version>
-
-    <!-- Reads the message schemas at build time; not part of the product. -->
+    <!-- Hashes the topics of a group, as in Kafka. -->
+    <hash4j.version>0.22.0</hash4j.version>
+    <!-- jackson-jr writes JSON. jackson-databind reads the message schemas at build time and is not part of the product. -->
     <jackson.version>2.22.3</jackson.version>
 
     <junit.version>5.14.1</junit.version>
@@ -226,6 +227,26 @@
         <groupId>io.prometheus</groupId>
         <artifactId>simpleclient_common</artifactId>
         <version>${simpleclient.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>simpleclient_hotspot</artifactId>
+        <version>${simpleclient.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.jr</groupId>
+        <artifactId>jackson-jr-objects</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
 
       <dependency>

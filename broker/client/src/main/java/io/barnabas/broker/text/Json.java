@@ -1,60 +1,63 @@
 package io.barnabas.broker.text;
 
-import java.util.Iterator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.jr.ob.JSON;
+import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
+import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
+import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
+import com.fasterxml.jackson.jr.ob.api.ValueWriter;
+import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
 
 /** Writes values as JSON. */
 public final class Json {
+    private static final JSON WRITER = JSON.builder()
+            .enable(JSON.Feature.WRITE_NULL_PROPERTIES)
+            .register(new JacksonJrExtension() {
+                @Override
+                protected void register(ExtensionContext context) {
+                    context.appendProvider(new OwnTypes());
+                }
+            })
+            .build();
+
     private Json() {}
 
     /** @param value null, a number, a boolean, or a Map or Iterable of values; everything else is written as a string */
     public static void write(Object value, StringBuilder to) {
-        if (value instanceof Size size) {
-            to.append(size.bytes());
-        } else if (value == null || value instanceof Number || value instanceof Boolean) {
-            to.append(value);
-        } else if (value instanceof Map<?, ?> map) {
-            char before = '{';
-            for (var entry : map.entrySet()) {
-                to.append(before);
-                string(String.valueOf(entry.getKey()), to);
-                to.append(':');
-                write(entry.getValue(), to);
-                before = ',';
-            }
-            to.append(before == '{' ? "{}" : "}");
-        } else if (value instanceof Iterable<?> all) {
-            to.append('[');
-            for (Iterator<?> each = all.iterator(); each.hasNext(); ) {
-                write(each.next(), to);
-                to.append(each.hasNext() ? "," : "");
-            }
-            to.append(']');
-        } else {
-            string(value.toString(), to);
+        try {
+            to.append(WRITER.asString(value));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static void string(String text, StringBuilder to) {
-        to.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"', '\\' -> to.append('\\').append(c);
-                case '\n' -> to.append("\\n");
-                case '\r' -> to.append("\\r");
-                case '\t' -> to.append("\\t");
-                default -> {
-                    if (c < ' ') {
-                        to.append("\\u00")
-                                .append(Character.forDigit(c >> 4, 16))
-                                .append(Character.forDigit(c & 15, 16));
-                    } else {
-                        to.append(c);
-                    }
-                }
+    /** Without this, jackson-jr would write ids and addresses as objects with their properties. */
+    private static final class OwnTypes extends ReaderWriterProvider implements ValueWriter {
+        @Override
+        public ValueWriter findValueWriter(JSONWriter context, Class<?> type) {
+            boolean isOfJson = type == Boolean.class
+                    || Number.class.isAssignableFrom(type)
+                    || Map.class.isAssignableFrom(type)
+                    || Iterable.class.isAssignableFrom(type);
+            return isOfJson ? null : this;
+        }
+
+        @Override
+        public void writeValue(JSONWriter context, JsonGenerator out, Object value) throws IOException {
+            if (value instanceof Size size) {
+                out.writeNumber(size.bytes());
+            } else {
+                out.writeString(value.toString());
             }
         }
-        to.append('"');
+
+        @Override
+        public Class<?> valueType() {
+            return Object.class;
+        }
     }
 }

@@ -1,12 +1,11 @@
 package io.barnabas.broker.coordinator.group.topics;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+
+import com.dynatrace.hash4j.hashing.Hashing;
 
 /**
  * Computes a hash of the properties of a group's topics that influence assignments (ids, names, partitions, racks). The
@@ -36,54 +35,26 @@ public final class TopicHashes {
             return 0;
         }
         existing.sort((a, b) -> a.name().compareTo(b.name()));
-        var hashes = littleEndian(Long.BYTES * existing.size());
+        var hashes = Hashing.xxh3_64().hashStream();
         for (var topic : existing) {
             hashes.putLong(known.computeIfAbsent(topic.name(), missing -> hash(topic)));
         }
-        return Xxh3.hash(hashes.array());
+        return hashes.getAsLong();
     }
 
     private static long hash(TopicFacts topic) {
-        var racks = new ArrayList<List<String>>(topic.partitionCount());
-        int sizeBytes = 1 + 2 * Long.BYTES + sizeBytes(topic.name()) + Integer.BYTES;
-        for (int partition = 0; partition < topic.partitionCount(); partition++) {
-            var sorted = new ArrayList<>(topic.racks().apply(partition));
-            sorted.sort(null);
-            racks.add(sorted);
-            sizeBytes += Integer.BYTES;
-            for (String rack : sorted) {
-                sizeBytes += Integer.BYTES + sizeBytes(rack);
-            }
-        }
-        var bytes = littleEndian(sizeBytes)
-                .put(MAGIC)
+        var hash = Hashing.xxh3_64()
+                .hashStream()
+                .putByte(MAGIC)
                 .putLong(topic.id().mostSignificantBits())
-                .putLong(topic.id().leastSignificantBits());
-        put(bytes, topic.name());
-        bytes.putInt(topic.partitionCount());
-        for (int partition = 0; partition < racks.size(); partition++) {
-            bytes.putInt(partition);
-            for (String rack : racks.get(partition)) {
-                bytes.putInt(rack.length());
-                put(bytes, rack);
-            }
+                .putLong(topic.id().leastSignificantBits())
+                .putString(topic.name())
+                .putInt(topic.partitionCount());
+        for (int partition = 0; partition < topic.partitionCount(); partition++) {
+            hash.putInt(partition);
+            topic.racks().apply(partition).stream().sorted().forEach(rack -> hash.putInt(rack.length())
+                    .putString(rack));
         }
-        return Xxh3.hash(bytes.array());
-    }
-
-    /** Two bytes for each char, and an int for their number. */
-    private static int sizeBytes(String text) {
-        return Character.BYTES * text.length() + Integer.BYTES;
-    }
-
-    private static void put(ByteBuffer bytes, String text) {
-        for (int i = 0; i < text.length(); i++) {
-            bytes.putChar(text.charAt(i));
-        }
-        bytes.putInt(text.length());
-    }
-
-    private static ByteBuffer littleEndian(int sizeBytes) {
-        return ByteBuffer.allocate(sizeBytes).order(ByteOrder.LITTLE_ENDIAN);
+        return hash.getAsLong();
     }
 }
