@@ -87,6 +87,24 @@ class JvmAndSystemIT {
         return Long.parseLong(found.group(1));
     }
 
+    /** A record of 100 MB is in memory several times. The options of a large broker must not make each tool large. */
+    @Test
+    void toolsHaveALargeHeapAndTakeOnlyItsLimitFromTheEnvironment() throws Exception {
+        var usual = toolFlags("");
+        assertTrue(usual.contains("-XX:MaxHeapSize=" + 2_048 * MIB + " "), usual);
+        var ofABroker = toolFlags("-Xms20g -Xmn8g -Xmx20g -XX:+AlwaysPreTouch");
+        assertTrue(ofABroker.contains("-XX:MaxHeapSize=" + 20_480 * MIB + " "), ofABroker);
+        assertTrue(ofABroker.contains("-XX:InitialHeapSize=" + 32 * MIB + " "), ofABroker);
+        assertFalse(ofABroker.contains("AlwaysPreTouch"), ofABroker);
+    }
+
+    private String toolFlags(String heapOptions) throws Exception {
+        var environment = Map.of("KAFKA_HEAP_OPTS", heapOptions, "JAVA_TOOL_OPTIONS", "-XX:+PrintCommandLineFlags");
+        var answer = barnabas(environment, "produce", "--help");
+        assertEquals(0, answer.code(), answer::text);
+        return answer.text();
+    }
+
     @Test
     void aNewerJavaGetsNoOptionThatItMayRefuse() throws Exception {
         var java = Files.createDirectories(dir.resolve("java/bin")).resolve("java");
