@@ -49,7 +49,7 @@ class BrokerArchitectureTest {
     void theBrokerServerUsesItsEnvironmentOnly() {
         noClasses()
                 .that()
-                .haveSimpleName("BrokerServer")
+                .haveNameMatching(".*\\.(BrokerServer|BrokerContext|[A-Za-z]+Part)")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("..broker.network..")

@@ -1,5 +1,6 @@
 package io.barnabas.broker.handler.client;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -121,6 +122,7 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
                             .minVersion(handler.advertisedLowestVersion())
                             .maxVersion(handler.highestVersion()));
         }
+        response.apiKeys().sort(Comparator.comparing(ApiVersion::apiKey));
         if (context.apiVersion() >= 3) {
             features.describe(response, context.apiVersion() < 4);
         }

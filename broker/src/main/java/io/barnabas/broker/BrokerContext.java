@@ -1,0 +1,27 @@
+package io.barnabas.broker;
+
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.NodeConfig;
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.metadata.image.MetadataImage;
+
+/**
+ * What every part of a broker builds on.
+ *
+ * @param image the committed metadata, which the parts may not have applied yet
+ * @param brokerEpoch the epoch of this broker's registration
+ */
+record BrokerContext(
+        BrokerConfig config,
+        NodeConfig nodeConfig,
+        BrokerEnvironment environment,
+        Telemetry telemetry,
+        Supplier<MetadataImage> image,
+        ControllerChannel controller,
+        Peers peers,
+        LongSupplier brokerEpoch) {}

@@ -1,0 +1,55 @@
+package io.barnabas.broker;
+
+import java.util.List;
+
+import io.barnabas.broker.controlplane.channel.AutoTopics;
+import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.TransactionalCommits;
+import io.barnabas.broker.groupview.GroupFamilies;
+import io.barnabas.broker.groupview.Lags;
+import io.barnabas.broker.groupview.LeaderWatermarks;
+import io.barnabas.broker.handler.group.GroupHandlers;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.transactions.PartitionVerifier;
+import io.barnabas.broker.transactions.TransactionCoordinator;
+
+/** The part of a broker that coordinates groups. */
+final class GroupsPart {
+    private final BrokerContext context;
+    private final ReplicasPart replicas;
+    private final GroupCoordinator coordinator;
+
+    GroupsPart(BrokerContext context, ReplicasPart replicas) {
+        this.context = context;
+        this.replicas = replicas;
+        var environment = context.environment();
+        coordinator = GroupCoordinator.start(
+                context.nodeConfig(),
+                replicas.cluster(),
+                replicas.partitions(),
+                environment.readThreads(),
+                environment.timer(),
+                environment.clock(),
+                environment::newId);
+    }
+
+    GroupCoordinator coordinator() {
+        return coordinator;
+    }
+
+    List<Handler<?>> handlers(TransactionCoordinator transactions, PartitionVerifier verifier, AutoTopics autoTopics) {
+        var commits = new TransactionalCommits(coordinator, replicas.partitions(), verifier);
+        return GroupHandlers.all(coordinator, transactions, replicas.cluster(), autoTopics, commits);
+    }
+
+    void registerMetrics() {
+        var clock = context.environment().clock();
+        context.telemetry().source(new GroupFamilies(coordinator, clock::nanoTime));
+        int maxLagSeries = context.config().intValue("group.lag.max.series");
+        if (maxLagSeries > 0) {
+            var watermarks = new LeaderWatermarks(replicas.cluster(), context.peers());
+            context.telemetry()
+                    .source(new Lags(coordinator, replicas.partitions(), watermarks, maxLagSeries, clock::nowMs));
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.barnabas.broker;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.admin.LogMetrics;
+import io.barnabas.broker.admin.ReplicationMetrics;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.controlplane.lifecycle.DirectoryAssignments;
+import io.barnabas.broker.controlplane.publisher.Compaction;
+import io.barnabas.broker.controlplane.publisher.ReplicationQuotas;
+import io.barnabas.broker.handler.data.AlterReplicaLogDirsHandler;
+import io.barnabas.broker.handler.data.CompactionProgressHandler;
+import io.barnabas.broker.handler.data.DeleteRecordsHandler;
+import io.barnabas.broker.handler.data.DescribeLogDirsHandler;
+import io.barnabas.broker.handler.data.DescribeProducersHandler;
+import io.barnabas.broker.handler.data.FetchHandler;
+import io.barnabas.broker.handler.data.FetchSessions;
+import io.barnabas.broker.handler.data.ListOffsetsHandler;
+import io.barnabas.broker.handler.data.NearestReplicas;
+import io.barnabas.broker.handler.data.OffsetForLeaderEpochHandler;
+import io.barnabas.broker.handler.data.ProduceHandler;
+import io.barnabas.broker.partition.Maintenance;
+import io.barnabas.broker.partition.Moves;
+import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.partition.Workers;
+import io.barnabas.broker.replication.IntendedLeader;
+import io.barnabas.broker.replication.ReplicaFetchSettings;
+import io.barnabas.broker.replication.ReplicaFetchers;
+import io.barnabas.broker.replication.ReplicationThrottle;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.transactions.PartitionVerifier;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.storage.store.LogStore;
+
+/** The part of a broker that keeps its replicas: it writes, reads, copies, moves and cleans their logs. */
+final class ReplicasPart {
+    private static final long FLUSH_CHECK_MS = 1_000;
+
+    private final BrokerContext context;
+    private final BrokerConfig config;
+    private final LogStore logs;
+    private final ReplicaFetchers replication;
+    /** Limits how fast followers copy from this broker. */
+    private final ReplicationThrottle leaderThrottle;
+
+    private final Partitions partitions;
+    private final Cluster cluster;
+    private final DirectoryAssignments assignments;
+    private final Moves moves;
+    /** Null if the cleaner is switched off. */
+    private final Compaction compaction;
+
+    /** Starts the threads for the replicas, and adds to {@code started} what must be closed. */
+    ReplicasPart(BrokerContext context, String clusterId, LogStore logs, StartedParts started) {
+        this.context = context;
+        this.config = context.config();
+        this.logs = logs;
+        var environment = context.environment();
+        var timer = environment.timer();
+        var workers = new Workers(
+                environment.workerCount(), environment.ioThreads(), environment.flushThreads(), logs::newGroupCommit);
+        leaderThrottle = new ReplicationThrottle(environment.clock());
+        replication = started.add(new ReplicaFetchers(
+                ReplicaFetchSettings.of(config, context.brokerEpoch()),
+                new IntendedLeader(context.peers(), context.image()),
+                broker -> activeEpochOf(broker, context.image().get()),
+                request -> context.controller().ask(request).thenApply(ControllerChannel.Answer::response),
+                timer,
+                environment.clock(),
+                context.telemetry()));
+        partitions = new Partitions(workers, logs, context.telemetry(), replication);
+        replication.watch(partitions);
+        cluster = new Cluster(config.nodeId(), clusterId, workers::settled, partitions::isOffline);
+        assignments = new DirectoryAssignments(
+                config.nodeId(),
+                context.brokerEpoch(),
+                context.image(),
+                context.controller(),
+                timer,
+                environment.readThreads());
+        moves = started.add(new Moves(logs, partitions, moveThreads(), assignments::report));
+        compaction = config.booleanValue("log.cleaner.enable")
+                ? started.add(new Compaction(logs, partitions, context.nodeConfig()))
+                : null;
+        started.add(new Maintenance(logs, partitions, maintenancePeriods(), timer, environment.threads()));
+    }
+
+    Partitions partitions() {
+        return partitions;
+    }
+
+    /** The metadata that the partitions have applied. */
+    Cluster cluster() {
+        return cluster;
+    }
+
+    /** The APIs that write, read, describe and move logs. */
+    List<Handler<?>> handlers(PartitionVerifier verifier) {
+        var environment = context.environment();
+        var timer = environment.timer();
+        var clock = environment.clock();
+        var readers = environment.readThreads();
+        var sessions = new FetchSessions(
+                config.intValue("max.incremental.fetch.session.cache.slots"),
+                broker -> cluster.image().cluster().broker(broker) == null
+                        ? 0
+                        : partitions.all().size(),
+                environment::newId);
+        return List.of(
+                new ProduceHandler(
+                        partitions,
+                        cluster,
+                        verifier,
+                        timer,
+                        clock,
+                        config.intValue("add.partitions.to.txn.retry.backoff.ms"),
+                        config.intValue("add.partitions.to.txn.retry.backoff.max.ms")),
+                new FetchHandler(
+                        partitions,
+                        sessions,
+                        cluster,
+                        NearestReplicas.of(config, cluster),
+                        leaderThrottle,
+                        timer,
+                        clock,
+                        readers,
+                        config.fetchMaxBytes()),
+                new ListOffsetsHandler(partitions, cluster, readers),
+                new CompactionProgressHandler(partitions),
+                new OffsetForLeaderEpochHandler(partitions, cluster),
+                new DeleteRecordsHandler(partitions, cluster, timer),
+                new AlterReplicaLogDirsHandler(moves, cluster),
+                new DescribeLogDirsHandler(logs, cluster, readers),
+                new DescribeProducersHandler(partitions, cluster));
+    }
+
+    /** Returns what applies the throttles of replication and of moves between directories. */
+    Consumer<MetadataChange> throttles() {
+        var nodeConfig = context.nodeConfig();
+        var quotas = new ReplicationQuotas(config.nodeId(), nodeConfig, leaderThrottle, replication.throttle());
+        return change -> {
+            quotas.apply(change);
+            moves.limit(nodeConfig.at(change.after()).longValue("replica.alter.log.dirs.io.max.bytes.per.second"));
+        };
+    }
+
+    void configureCompaction(MetadataChange change) {
+        if (compaction != null) {
+            compaction.apply(change);
+        }
+    }
+
+    /** Tells the controller in which directories the replicas are, and continues their moves. */
+    void serve() {
+        partitions.onNewLog(assignments::reportNew);
+        assignments.reportDifferences(logs);
+        moves.resume();
+    }
+
+    void registerMetrics() {
+        ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
+        LogMetrics.register(context.telemetry(), logs, partitions, compaction);
+    }
+
+    private static long activeEpochOf(int brokerId, MetadataImage image) {
+        return image.cluster().isActive(brokerId)
+                ? image.cluster().broker(brokerId).epoch()
+                : -1;
+    }
+
+    private Maintenance.Periods maintenancePeriods() {
+        return new Maintenance.Periods(
+                config.longValue("log.initial.task.delay.ms"),
+                config.retentionCheckIntervalMs(),
+                config.intValue("producer.id.expiration.check.interval.ms"),
+                shortest(FLUSH_CHECK_MS, "log.flush.scheduler.interval.ms"),
+                shortest(
+                        Long.MAX_VALUE,
+                        "log.flush.offset.checkpoint.interval.ms",
+                        "log.flush.start.offset.checkpoint.interval.ms"));
+    }
+
+    /** Returns the smallest value of these keys, but at most {@code atMostMs}. Values of 0 or less are ignored. */
+    private long shortest(long atMostMs, String... keys) {
+        return Stream.of(keys)
+                .mapToLong(config::longValue)
+                .filter(periodMs -> periodMs > 0)
+                .reduce(atMostMs, Math::min);
+    }
+
+    private int moveThreads() {
+        var wanted = (Integer) config.value("num.replica.alter.log.dirs.threads");
+        return wanted == null ? config.logDirs().size() : Math.max(1, wanted);
+    }
+}
