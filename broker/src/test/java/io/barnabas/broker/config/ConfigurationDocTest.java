@@ -3,16 +3,68 @@ package io.barnabas.broker.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks the tables in docs/configuration.md. Run with -Ddocs.write=true to update them. */
 class ConfigurationDocTest {
 
     private static final Path FILE = Path.of("../docs/configuration.md");
+
+    /** The keys without effect. A name that ends with * stands for all keys that begin like it. */
+    private static final List<Subject> IDLE = List.of(
+            new Subject("TLS", "ssl.* security.providers"),
+            new Subject(
+                    "authentication",
+                    "sasl.* delegation.token.* connection.failed.authentication.delay.ms connections.max.reauth.ms"
+                            + " principal.builder.class"),
+            new Subject(
+                    "ACLs and policies",
+                    "authorizer.class.name early.start.listeners alter.config.policy.class.name"
+                            + " create.topic.policy.class.name"),
+            new Subject(
+                    "quotas",
+                    "client.quota.callback.class quota.window.* controller.quota.window.* replication.quota.window.*"
+                            + " alter.log.dirs.replication.quota.window.* max.connection.creation.rate"
+                            + " max.connections.per.ip max.connections.per.ip.overrides"),
+            new Subject("share groups", "group.share.* share.* errors.deadletterqueue.*"),
+            new Subject("streams groups", "group.streams.*"),
+            new Subject(
+                    "tiered storage",
+                    "remote.* log.local.retention.* log.remote.* follower.fetch.last.tiered.offset.enable"),
+            new Subject("metric reporters", "kafka.metrics.* metric.reporters metrics.* telemetry.max.bytes"),
+            new Subject(
+                    "threads and queues",
+                    "background.threads num.io.threads num.network.threads num.replica.fetchers queued.max.*"
+                            + " delete.records.purgatory.purge.interval.requests"
+                            + " fetch.purgatory.purge.interval.requests producer.purgatory.purge.interval.requests"),
+            new Subject(
+                    "connections",
+                    "socket.connection.setup.* socket.receive.buffer.bytes socket.send.buffer.bytes"
+                            + " replica.socket.receive.buffer.bytes controller.socket.timeout.ms request.timeout.ms"),
+            new Subject(
+                    "coordinators",
+                    "group.coordinator.append.linger.ms group.coordinator.background.threads"
+                            + " group.coordinator.cached.buffer.max.bytes group.coordinator.threads"
+                            + " offsets.load.buffer.size offsets.topic.compression.codec"
+                            + " transaction.state.log.load.buffer.size transaction.two.phase.commit.enable"),
+            new Subject(
+                    "metadata quorum",
+                    "controller.quorum.append.linger.ms controller.quorum.fetch.max.bytes"
+                            + " controller.quorum.fetch.snapshot.max.bytes controller.quorum.request.timeout.ms"
+                            + " controller.quorum.retry.backoff.ms metadata.log.segment.* metadata.max.*"),
+            new Subject(
+                    "logs", "log.dir.failure.timeout.ms log.preallocate replica.high.watermark.checkpoint.interval.ms"),
+            new Subject("others", "config.providers controlled.shutdown.enable"));
+
+    private record Subject(String title, String names) {}
 
     @Test
     void theTablesMatchTheCode() throws IOException {
@@ -36,12 +88,29 @@ class ConfigurationDocTest {
                         .collect(Collectors.joining());
     }
 
+    /** Fails unless the subjects name each key without effect once, and no key that has one. */
     private static String idle() {
-        return ConfigTable.BROKER.all().stream()
-                        .filter(key -> !EffectiveKeys.BROKER.contains(key.name()) && !key.internal())
-                        .map(ConfigDefinition::name)
-                        .collect(Collectors.joining(", "))
-                + "\n";
+        var unnamed = ConfigTable.BROKER.all().stream()
+                .filter(key -> !EffectiveKeys.BROKER.contains(key.name()) && !key.internal())
+                .map(ConfigDefinition::name)
+                .collect(Collectors.toCollection(ArrayList::new));
+        var table = new StringBuilder("| subject | keys |\n|---|---|\n");
+        for (var subject : IDLE) {
+            var names = List.of(subject.names().split(" ", -1));
+            for (var name : names) {
+                assertTrue(unnamed.removeIf(key -> covers(name, key)), name + " is no key without effect");
+                assertFalse(
+                        EffectiveKeys.BROKER.stream().anyMatch(key -> covers(name, key)),
+                        name + " includes a key with an effect");
+            }
+            table.append("| " + subject.title() + " | `" + String.join("`, `", names) + "` |\n");
+        }
+        assertEquals(List.of(), unnamed, "add these keys without effect to a subject");
+        return table.toString();
+    }
+
+    private static boolean covers(String name, String key) {
+        return name.endsWith("*") ? key.startsWith(name.substring(0, name.length() - 1)) : key.equals(name);
     }
 
     private static String topic() {
