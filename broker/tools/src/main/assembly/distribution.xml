@@ -31,6 +31,7 @@
         <include>compatibility.md</include>
         <include>configuration.md</include>
         <include>cluster.md</include>
+        <include>disks.md</include>
         <include>full-disk.md</include>
         <include>metrics.md</include>
         <include>migration.md</include>
