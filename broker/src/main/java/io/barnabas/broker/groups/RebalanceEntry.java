@@ -1,6 +1,7 @@
 package io.barnabas.broker.groups;
 
 import io.barnabas.broker.coordinator.group.state.Cause;
+import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 
 /**
  * One rebalance of a group, complete or in progress. Immutable.
@@ -30,6 +31,20 @@ public record RebalanceEntry(
 
     public RebalanceEntry {
         detail = detail.length() <= MAX_DETAIL_LENGTH ? detail : detail.substring(0, MAX_DETAIL_LENGTH) + "…";
+    }
+
+    /** This rebalance of a group as NodeReport returns it. */
+    public GroupRebalance report(String group) {
+        return new GroupRebalance()
+                .groupId(group)
+                .beganMs(beganEpochMs)
+                .durationMs(outcome == Outcome.UNDER_WAY ? -1 : durationMs)
+                .outcome(outcome.text())
+                .generation(generation)
+                .membersBefore(membersBefore)
+                .members(members)
+                .cause(cause.text())
+                .detail(detail);
     }
 
     /** How it ended. */

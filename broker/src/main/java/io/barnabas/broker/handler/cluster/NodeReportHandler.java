@@ -79,23 +79,10 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
             known = Map.of(request.groupId(), rebalances.of(request.groupId()));
         }
         var rebalances = known.entrySet().stream()
-                .flatMap(group -> group.getValue().stream().map(entry -> describe(group.getKey(), entry)))
+                .flatMap(group -> group.getValue().stream().map(entry -> entry.report(group.getKey())))
                 .sorted(Comparator.comparingLong(GroupRebalance::beganMs))
                 .toList();
         return rebalances.subList(Math.max(0, rebalances.size() - request.maxRebalances()), rebalances.size());
-    }
-
-    private static GroupRebalance describe(String group, RebalanceEntry entry) {
-        return new GroupRebalance()
-                .groupId(group)
-                .beganMs(entry.beganEpochMs())
-                .durationMs(entry.outcome() == RebalanceEntry.Outcome.UNDER_WAY ? -1 : entry.durationMs())
-                .outcome(entry.outcome().text())
-                .generation(entry.generation())
-                .membersBefore(entry.membersBefore())
-                .members(entry.members())
-                .cause(entry.cause().text())
-                .detail(entry.detail());
     }
 
     @Override

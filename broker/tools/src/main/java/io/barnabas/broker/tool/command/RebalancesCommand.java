@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.util.Optional;
 
+import io.barnabas.broker.client.RebalanceTables;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import joptsimple.OptionParser;
@@ -14,8 +15,8 @@ import joptsimple.OptionParser;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * {@code barnabas group rebalances}: prints the groups of a broker with their latest rebalance, or the last rebalances
- * of one group. The data come from the admin endpoint, because Kafka's protocol has no request for them.
+ * {@code barnabas group rebalances}: prints the groups of a cluster with their latest rebalance, or the last rebalances
+ * of one group. With --admin, it prints the same tables from the admin endpoint of one broker.
  */
 final class RebalancesCommand {
     private static final String ADMIN = "admin";
@@ -27,7 +28,7 @@ final class RebalancesCommand {
     static final Command REBALANCES = new Command(
             "group rebalances",
             "[GROUP]",
-            "Shows the latest rebalance of each group on a broker and its cause, or the last rebalances of one group.",
+            "Shows the latest rebalance of each group and its cause, or the last rebalances of one group.",
             RebalancesCommand::options,
             call -> show(call, call.words().stream().findFirst()));
 
@@ -35,7 +36,7 @@ final class RebalancesCommand {
     static final Command GROUPS = new Command(
             "groups",
             "",
-            "Shows the latest rebalance of each group on a broker, like \"barnabas group rebalances\".",
+            "Shows the latest rebalance of each group, like \"barnabas group rebalances\".",
             parser -> {
                 options(parser);
                 parser.accepts(GROUP, "shows the last rebalances of this group")
@@ -47,7 +48,7 @@ final class RebalancesCommand {
     private RebalancesCommand() {}
 
     private static void options(OptionParser parser) {
-        parser.accepts(ADMIN, "the broker's admin.listeners, " + DEFAULT_ADMIN + " if not given")
+        parser.accepts(ADMIN, "asks only the broker with these admin.listeners, such as " + DEFAULT_ADMIN)
                 .withRequiredArg()
                 .describedAs("URL");
         parser.accepts(LIMIT, "the most groups to show, 1000 if not given")
@@ -59,12 +60,41 @@ final class RebalancesCommand {
         if (group.isPresent() && call.has(LIMIT)) {
             throw new IllegalArgumentException("--limit is for the list of groups, not for the rebalances of one.");
         }
-        if (call.has(Call.SERVER) && !call.has(ADMIN)) {
-            throw new IllegalArgumentException(
-                    "Clients cannot ask for rebalances, so --server does not help. Write --admin"
-                            + " and the address of the broker's web page, which its log names.");
+        var admin = last(call, ADMIN);
+        if (admin.isPresent()) {
+            showPage(admin.get(), call, group);
+            return;
         }
-        String admin = last(call, ADMIN).orElse(DEFAULT_ADMIN);
+        int limit = limit(call);
+        ClusterRebalances found;
+        try {
+            found = ClusterRebalances.ask(call.client(), group, call.streams().err()::println);
+        } catch (ApiException noBroker) {
+            if (call.has(Call.SERVER) || System.getenv("BARNABAS_SERVER") != null) {
+                throw noBroker;
+            }
+            // Earlier releases asked only here, so scripts name no server for a broker on another port.
+            try {
+                showPage(DEFAULT_ADMIN, call, group);
+                return;
+            } catch (IOException noPage) {
+                throw noBroker;
+            }
+        }
+        call.out().println(group.isPresent() ? found.ofOneGroup(group.get()) : found.ofGroups(limit));
+    }
+
+    private static int limit(Call call) {
+        var text = last(call, LIMIT).orElse(Integer.toString(RebalanceTables.DEFAULT_LIMIT));
+        int limit = text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
+        if (limit < 1 || limit > RebalanceTables.HIGHEST_LIMIT) {
+            throw new IllegalArgumentException(
+                    "--limit needs a number from 1 to " + RebalanceTables.HIGHEST_LIMIT + ", not " + text + ".");
+        }
+        return limit;
+    }
+
+    private static void showPage(String admin, Call call, Optional<String> group) throws IOException {
         String path = group.isPresent()
                 ? "/groups/" + escaped(group.get()) + "/rebalances"
                 : "/groups"

@@ -102,6 +102,15 @@ class RebalancesCommandIT {
             assertTrue(one.out().startsWith("BEGAN") && one.out().contains("  0->1  "), one::toString);
             assertEquals(2, one.out().lines().count(), one::toString);
 
+            var server = "127.0.0.1:" + broker.port();
+            assertEquals(run("--admin", url), run("--server", server));
+            assertEquals(first, run("--server", server, "--limit", "1"));
+            assertEquals(one, run("--bootstrap-server", server, GROUP));
+            assertTrue(run("--server", server, "--limit", "0").err().contains("from 1 to 10000"));
+            var unknown = run("--server", server, "nobody");
+            assertTrue(
+                    unknown.code() == 1 && unknown.err().contains("no rebalance of group nobody"), unknown::toString);
+
             var nobody = run("--admin", url, "nobody");
             assertEquals(
                     new Answer(
