@@ -3,9 +3,6 @@ package io.barnabas.broker.config;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,12 +10,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.storage.file.FileFailure;
 
 /**
  * The configuration of one node: a KRaft server.properties as Apache Kafka reads it, and the dynamic configs on
@@ -51,19 +46,7 @@ public final class BrokerConfig {
      * @throws ConfigException if the file cannot be read or its content cannot be used
      */
     public static BrokerConfig load(Path file, Map<String, String> overrides) {
-        var properties = new Properties();
-        try (var in = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-            properties.load(in);
-        } catch (NoSuchFileException e) {
-            throw new ConfigException("The configuration file " + file + " does not exist.");
-        } catch (IOException e) {
-            throw new ConfigException(
-                    "The configuration file " + file + " cannot be read. " + FileFailure.explain(e, file) + ".");
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException("The configuration file " + file + " cannot be read: " + e.getMessage());
-        }
-        var values = new HashMap<String, String>();
-        properties.stringPropertyNames().forEach(name -> values.put(name, properties.getProperty(name)));
+        var values = new HashMap<>(ConfigFile.read(file));
         values.putAll(overrides);
         if (values.isEmpty()) {
             throw new ConfigException("The configuration file " + file + " is empty. " + ConfigChecks.EXAMPLE);

@@ -3,7 +3,7 @@ package io.barnabas.broker.text;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Finds the name that a mistyped one most likely meant. {@code bin/barnabas} does the same for its own commands. */
+/** Finds the name that a mistyped one most likely meant. */
 public final class Spelling {
     private static final int FEW_ERRORS = 2;
     /** Longer names may have one more error for so many letters. */

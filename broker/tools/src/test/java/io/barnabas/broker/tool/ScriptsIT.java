@@ -343,6 +343,7 @@ class ScriptsIT {
         var bin = Files.createDirectories(dir.resolve("tree/bin"));
         var tree = bin.getParent();
         Files.copy(BIN.resolve("barnabas"), bin.resolve("barnabas"));
+        Files.copy(Path.of("../../bin/build-jars"), bin.resolve("build-jars"));
         Files.createDirectories(tree.resolve("config"));
         Files.createFile(tree.resolve("config/barnabas.properties"));
         for (var module : List.of("broker", "raft-metadata", "storage", "wire-protocol", "wire-protocol/generator")) {
@@ -354,7 +355,7 @@ class ScriptsIT {
                 echo '[INFO] Building Some module 1.0-SNAPSHOT    [1/1]'
                 mkdir -p broker/target/barnabas-1/barnabas-1/libs
                 echo '1.2.3 (Barnabas 1.0)' > broker/target/barnabas-1/barnabas-1/VERSION
-                touch broker/target/build-started
+                touch broker/target/barnabas-1/barnabas-1/libs/broker-tools-1.jar broker/target/build-started
                 """);
         var java = dir.resolve("java");
         script(Files.createDirectories(java.resolve("bin")).resolve("java"), "echo started\n");

@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool;
+package io.barnabas.broker.tool.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,8 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
@@ -68,20 +72,40 @@ final class ClusterQuestions {
     /**
      * Gets the metadata from the first node that answers, and the log end offsets from each node.
      *
-     * @param bootstrap the nodes to try first
+     * @param bootstrap the nodes to ask for the metadata
      * @throws ApiException if no node answers
      */
     ClusterState ask(List<HostPort> bootstrap) {
-        var failures = new ArrayList<String>();
-        for (var address : bootstrap) {
-            try (var broker = client(address)) {
-                return ask(broker, address);
-            } catch (ApiException e) {
-                failures.add(e.getMessage());
-            }
+        var address = firstToAnswer(bootstrap);
+        try (var broker = client(address)) {
+            return ask(broker, address);
         }
-        throw new ApiException(
-                ErrorCode.BROKER_NOT_AVAILABLE, "No node of the cluster answers. " + String.join(" ", failures));
+    }
+
+    /** Asks all at once, so that the time limits of nodes that hang do not add up. */
+    private HostPort firstToAnswer(List<HostPort> bootstrap) {
+        var first = new CompletableFuture<HostPort>();
+        var failures = new ConcurrentLinkedQueue<String>();
+        var attempts = bootstrap.stream()
+                .map(address -> meanwhile(() -> {
+                    try (var broker = client(address)) {
+                        broker.metadata(List.of(), false);
+                        return first.complete(address);
+                    } catch (ApiException e) {
+                        return failures.add(e.getMessage());
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.anyOf(first, CompletableFuture.allOf(attempts)).join();
+        if (!first.isDone()) {
+            throw new ApiException(
+                    ErrorCode.BROKER_NOT_AVAILABLE, "No node of the cluster answers. " + String.join(" ", failures));
+        }
+        return first.join();
+    }
+
+    private static <T> CompletableFuture<T> meanwhile(Supplier<T> question) {
+        return CompletableFuture.supplyAsync(question, task -> new Thread(task, "question").start());
     }
 
     /** For questions to one node only. */
@@ -110,6 +134,11 @@ final class ClusterQuestions {
             }
         }
 
+        var ends = new ConcurrentHashMap<Integer, Map<String, Long>>();
+        var answers = addresses.keySet().stream()
+                .map(id -> meanwhile(() -> node(id, unfenced.contains(id), metadata.topics(), ends)))
+                .toList();
+
         int controller = -1;
         var silent = new ArrayList<Integer>();
         var quorum = quorum(address);
@@ -130,22 +159,24 @@ final class ClusterQuestions {
                     .forEach(voter -> silent.add(voter.replicaId()));
         }
 
-        var ends = new HashMap<Integer, Map<String, Long>>();
-        var nodes = new ArrayList<ClusterState.Node>();
-        for (var node : addresses.entrySet()) {
-            int id = node.getKey();
-            var status = ClusterState.Status.DOWN;
-            List<String> failedDirs = List.of();
-            try {
-                ends.put(id, logEnds(node.getValue(), id, metadata.topics()));
-                status = unfenced.contains(id) ? ClusterState.Status.UP : ClusterState.Status.FENCED;
-                failedDirs = failedDirs(node.getValue());
-            } catch (ApiException noAnswer) {
-                // The node is down, although the controller may not have noticed yet.
-            }
-            nodes.add(new ClusterState.Node(id, node.getValue().toString(), status, ages.apply(id), failedDirs));
-        }
+        var nodes = answers.stream().map(CompletableFuture::join).toList();
         return new ClusterState(nodes, controller, voters, silent, partitions(metadata.topics(), minInsync, ends));
+    }
+
+    /** Asks a node for its state, and adds its log end offsets to those of the others. */
+    private ClusterState.Node node(
+            int id, boolean isUnfenced, List<MetadataResponseTopic> topics, Map<Integer, Map<String, Long>> ends) {
+        var address = addresses.get(id);
+        var status = ClusterState.Status.DOWN;
+        List<String> failedDirs = List.of();
+        try {
+            ends.put(id, logEnds(address, id, topics));
+            status = isUnfenced ? ClusterState.Status.UP : ClusterState.Status.FENCED;
+            failedDirs = failedDirs(address);
+        } catch (ApiException noAnswer) {
+            // The node is down, although the controller may not have noticed yet.
+        }
+        return new ClusterState.Node(id, address.toString(), status, ages.apply(id), failedDirs);
     }
 
     /** The controllers; an error if none is active. */

@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool;
+package io.barnabas.broker.tool.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,7 +121,15 @@ record ClusterState(
         }
         return problemBeside(id)
                 .map(problem -> "Do not restart node " + id + " now: " + problem + ".")
-                .or(() -> reasonToStay(node).map(reason -> noticed(id, reason)));
+                .or(() -> reasonToStay(node)
+                        .map(reason -> noticed(id, reason)
+                                + " Waiting does not change this: add replicas or nodes, or accept the interruption."));
+    }
+
+    /** Whether this node is running, and a problem of another one is in the way of its restart. */
+    boolean mustWaitForOthers(int id) {
+        return nodes.stream().anyMatch(node -> node.id() == id && node.status() != Status.DOWN)
+                && problemBeside(id).isPresent();
     }
 
     /** Returns a problem that does not come from this node; empty if there is none. */

@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool;
+package io.barnabas.broker.tool.cluster;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.ClusterState.Node;
-import io.barnabas.broker.tool.ClusterState.Partition;
-import io.barnabas.broker.tool.ClusterState.Status;
+import io.barnabas.broker.tool.cluster.ClusterState.Node;
+import io.barnabas.broker.tool.cluster.ClusterState.Partition;
+import io.barnabas.broker.tool.cluster.ClusterState.Status;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;

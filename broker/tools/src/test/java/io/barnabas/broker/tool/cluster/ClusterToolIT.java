@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool;
+package io.barnabas.broker.tool.cluster;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.testing.TestCluster;
+import io.barnabas.broker.tool.Launcher;
 import io.barnabas.broker.tool.command.Commands;
+import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.terminal.Streams;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,10 +36,16 @@ class ClusterToolIT {
     private static Answer status(String servers) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
-        int code = ClusterTool.run(
-                List.of("status", "--bootstrap-server", servers),
-                new PrintStream(out, true, UTF_8),
-                new PrintStream(err, true, UTF_8));
+        var here = Path.of("").toAbsolutePath();
+        int code = Launcher.run(
+                List.of("cluster", "status", "--bootstrap-server", servers),
+                new Invocation(
+                        here,
+                        here,
+                        Map.of(),
+                        new PrintStream(out, true, UTF_8),
+                        new PrintStream(err, true, UTF_8),
+                        false));
         return new Answer(code, out.toString(UTF_8), err.toString(UTF_8));
     }
 

@@ -1,0 +1,57 @@
+package io.barnabas.broker.tool.cluster;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+import io.barnabas.broker.tool.launch.Refusal;
+
+/** The ports of a node of a new cluster on this machine. */
+record NodePorts(int clients, int controller, int page) {
+    private static final int FIRST = 9092;
+    private static final int FIRST_PAGE = 9644;
+    private static final int HIGHEST = 65_535;
+    /** Programs that often run beside Kafka, and may start later: Prometheus, exporters, Elasticsearch and so on. */
+    private static final Set<Integer> WELL_KNOWN =
+            Set.of(8080, 8081, 8083, 9000, 9090, 9091, 9100, 9200, 9300, 9308, 9404);
+
+    /**
+     * Chooses free ports for each node.
+     *
+     * @param first where all ports begin. Without it, clients and pages get the ports of a single broker and the next
+     */
+    static List<NodePorts> choose(int nodes, Optional<Integer> first, IntPredicate isFree) {
+        var ports = new ArrayList<Integer>();
+        int from = first.orElse(FIRST);
+        for (int port = from; ports.size() < 3 * nodes; port++) {
+            if (first.isEmpty() && ports.size() == 2 * nodes) {
+                port = Math.max(port, FIRST_PAGE);
+            }
+            if (port > HIGHEST) {
+                throw new Refusal("There are not " + 3 * nodes + " free ports from " + from
+                        + " on. Choose a lower one with --port.");
+            }
+            if ((port == from || !WELL_KNOWN.contains(port)) && isFree.test(port)) {
+                ports.add(port);
+            }
+        }
+        return IntStream.range(0, nodes)
+                .mapToObj(i -> new NodePorts(ports.get(i), ports.get(nodes + i), ports.get(2 * nodes + i)))
+                .toList();
+    }
+
+    static boolean isFree(int port) {
+        try (var socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress("127.0.0.1", port));
+            return true;
+        } catch (IOException inUse) {
+            return false;
+        }
+    }
+}

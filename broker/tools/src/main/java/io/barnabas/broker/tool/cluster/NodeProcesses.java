@@ -1,0 +1,147 @@
+package io.barnabas.broker.tool.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.tool.launch.Daemon;
+import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.Signals;
+import io.barnabas.broker.tool.process.BrokerProcess;
+
+import static org.awaitility.Awaitility.await;
+
+/** Starts and stops the nodes of a cluster on this machine. */
+final class NodeProcesses {
+    private final LocalCluster cluster;
+    private final Invocation call;
+    /** The nodes that were running when the command began, by id. */
+    private final Map<Integer, BrokerProcess> running = new TreeMap<>();
+
+    NodeProcesses(LocalCluster cluster, Invocation call) {
+        this.cluster = cluster;
+        this.call = call;
+        var all = BrokerProcess.all();
+        for (int id : cluster.nodes()) {
+            all.stream()
+                    .filter(process -> isNode(id, process))
+                    .findFirst()
+                    .ifPresent(process -> running.put(id, process));
+        }
+    }
+
+    /** Its log.dirs alone do not tell, because those of a copied cluster name the data of the original. */
+    private boolean isNode(int id, BrokerProcess process) {
+        return process.uses(cluster.directory(id))
+                || (process.wasStartedWith(cluster.file(id))
+                        && cluster
+                                .settings(id)
+                                .directoriesFrom(process.workingDirectory().orElse(call.here()))
+                                .stream()
+                                .anyMatch(process::uses));
+    }
+
+    /** How long a node has been running; null if that is unknown. */
+    Duration age(int id) {
+        return Optional.ofNullable(running.get(id))
+                .flatMap(process -> process.handle().info().startInstant())
+                .map(start -> Duration.between(start, Instant.now()))
+                .orElse(null);
+    }
+
+    void needOneRunning() {
+        if (running.isEmpty()) {
+            throw new Refusal("No node of the cluster in " + cluster.home()
+                    + " is running. \"barnabas cluster start\" starts all nodes.");
+        }
+    }
+
+    /** Starts all at the same time, because a node is ready only when more than half run. Returns the exit code. */
+    int start(Optional<Integer> node) throws IOException, InterruptedException {
+        var starting = new TreeMap<Integer, Daemon>();
+        for (int id : node.map(List::of).orElseGet(cluster::nodes)) {
+            if (running.containsKey(id)) {
+                call.out().println("Node " + id + " is already running.");
+            } else {
+                starting.put(
+                        id,
+                        Daemon.start(
+                                call,
+                                cluster.settings(id),
+                                List.of(cluster.file(id).toString()),
+                                cluster.logs(id),
+                                Daemon.USUAL_NAME));
+            }
+        }
+        if (call.isWatched() && !starting.isEmpty()) {
+            call.err().println("Starting. This takes a few seconds ...");
+        }
+        boolean hasFailed = false;
+        for (var daemon : starting.entrySet()) {
+            hasFailed |= !await(daemon.getKey(), daemon.getValue(), node.isEmpty());
+        }
+        if (hasFailed) {
+            return 1;
+        }
+        call.out()
+                .println("Clients connect to "
+                        + cluster.addresses().values().stream()
+                                .map(HostPort::toString)
+                                .collect(Collectors.joining(",")));
+        cluster.settings(node.orElse(1)).list("admin.listeners").stream()
+                .findFirst()
+                .ifPresent(page -> call.out().println("The web page is at http://" + page));
+        return 0;
+    }
+
+    /** Tells whether a node has started. What a single start would print goes into its file start.out. */
+    private boolean await(int id, Daemon daemon, boolean withOthers) throws IOException, InterruptedException {
+        var lines = new ArrayList<String>();
+        try {
+            var state = daemon.await(lines::add, withOthers);
+            lines.add(state);
+            call.out().println("Node " + id + ": " + state);
+            return true;
+        } catch (Refusal failed) {
+            lines.add(failed.getMessage());
+            call.err().println("barnabas: Node " + id + " did not start:\n" + String.join("\n", lines));
+            return false;
+        } finally {
+            Files.write(cluster.logs(id).resolve("start.out"), lines);
+        }
+    }
+
+    void stop(Optional<Integer> node) throws IOException, InterruptedException {
+        end("TERM", node);
+        call.out()
+                .println("Stopped " + node.map(id -> "node " + id + " of ").orElse("") + "the cluster in "
+                        + cluster.home() + ". \"barnabas cluster start"
+                        + node.map(id -> " " + id).orElse("") + "\" starts it again.");
+    }
+
+    void kill(int node) throws IOException, InterruptedException {
+        end("KILL", Optional.of(node));
+        call.out().println("Killed node " + node + ". \"barnabas cluster start " + node + "\" starts it again.");
+    }
+
+    private void end(String signal, Optional<Integer> node) throws IOException, InterruptedException {
+        if (node.isPresent() && !running.containsKey(node.get())) {
+            throw new Refusal("Node " + node.get() + " is not running.");
+        }
+        needOneRunning();
+        var processes = node.map(id -> List.of(running.get(id))).orElse(List.copyOf(running.values()));
+        for (var process : processes) {
+            Signals.send(signal, process);
+        }
+        Signals.awaitEnd(processes, notice -> {});
+    }
+}

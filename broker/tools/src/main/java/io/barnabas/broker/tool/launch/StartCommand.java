@@ -1,0 +1,86 @@
+package io.barnabas.broker.tool.launch;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+import io.barnabas.broker.tool.process.NodeSettings;
+
+/**
+ * {@code barnabas start} and {@code kafka-server-start.sh} with -daemon or with a mistake. bin/barnabas launches a
+ * broker in the foreground itself, so that this needs only one JVM.
+ */
+public final class StartCommand {
+    private static final Pattern OVERRIDE = Pattern.compile("[^=]+=.*", Pattern.DOTALL);
+
+    private StartCommand() {}
+
+    /** Checks as much as possible first, because nobody sees the messages of a broker in the background. */
+    public static int run(String command, List<String> words, Invocation call)
+            throws IOException, InterruptedException {
+        var options = new Options(
+                command,
+                words,
+                List.of("--port", "--data", "--override", "-name"),
+                List.of("-daemon", "--daemon", "-loggc", "--version"));
+        if (options.wantsHelp()) {
+            call.out().print(Usage.of(command));
+            return 0;
+        }
+        var overrides = new ArrayList<String>();
+        var arguments = new ArrayList<String>();
+        var given = options.word("configuration file");
+        var file = given.map(call.here()::resolve).orElse(call.home().resolve("config/barnabas.properties"));
+        var logs = call.variable("LOG_DIR").map(call.here()::resolve);
+        var usualLogs = call.home().resolve("logs");
+        if (given.isPresent()) {
+            if (options.value("--port").isPresent() || options.value("--data").isPresent()) {
+                throw options.wrong(
+                        "--port and --data cannot be used with a configuration file: set listeners and log.dirs in "
+                                + given.get() + ".");
+            }
+            arguments.add(file.toString());
+        } else if (command.equals("start")) {
+            options.port(0).ifPresent(port -> arguments.add("--port=" + port));
+            var data = call.dataDirectory(options.value("--data"), "data");
+            arguments.add("--data=" + data);
+            overrides.add("log.dirs=" + data);
+            // Several such brokers can run here, so each has its log next to its data.
+            usualLogs = Path.of(data + "-logs");
+        } else {
+            throw options.wrong("There is no configuration file.");
+        }
+        for (var override : options.values("--override")) {
+            if (!OVERRIDE.matcher(override).matches()) {
+                throw options.wrong("--override needs KEY=VALUE, but there is no "
+                        + (override.contains("=") ? "key" : "=") + " in " + override + ".");
+            }
+            overrides.add(override);
+            arguments.addAll(List.of("--override", override));
+        }
+        if (!Files.isReadable(file) || Files.isDirectory(file)) {
+            throw Refusal.unreadable(file);
+        }
+        if (!options.has("-daemon")) {
+            throw options.wrong("These arguments cannot be used together.");
+        }
+        var name = options.value("-name").orElse(Daemon.USUAL_NAME);
+        if (options.has("-loggc")) {
+            arguments.addAll(List.of("-loggc", "-name", name));
+        }
+        var daemon = Daemon.start(
+                call,
+                NodeSettings.read(file, NodeSettings.overrides(overrides)),
+                arguments,
+                logs.orElse(usualLogs),
+                name);
+        if (given.isEmpty() && logs.isEmpty() && name.equals(Daemon.USUAL_NAME)) {
+            daemon.linkOutputIn(call.home().resolve("logs"));
+        }
+        call.out().println(daemon.await(call.err()::println, false));
+        return 0;
+    }
+}

@@ -1,0 +1,99 @@
+package io.barnabas.broker.tool.launch;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Follows what a starting broker appends to its output file. */
+final class StartLog {
+    private static final int LAST_LINES = 10;
+    private static final int BYTES_PER_READ = 1 << 20;
+    private static final Pattern ADDRESSES = Pattern.compile(" Clients can connect to (\\S+(?:, \\S+)*)\\. ");
+    private static final Pattern WAITING = Pattern.compile(" (Waiting until one of the controllers .*) \\(");
+    private static final Pattern WARNING = Pattern.compile("^barnabas: | (WARN|ERROR) ");
+
+    private final Path file;
+    private final Deque<String> last = new ArrayDeque<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
+    private long position;
+    private boolean hasStarted;
+    private Optional<String> addresses = Optional.empty();
+    private Optional<String> waitForController = Optional.empty();
+
+    /** Skips what the file has now. */
+    StartLog(Path file) throws IOException {
+        this.file = file;
+        position = Files.exists(file) ? Files.size(file) : 0;
+    }
+
+    /** Reads the new lines. */
+    void read() throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.min(position, Files.size(file)));
+            for (byte next : in.readNBytes(BYTES_PER_READ)) {
+                position++;
+                if (next == '\n') {
+                    note(unfinished.toString(UTF_8));
+                    unfinished.reset();
+                } else {
+                    unfinished.write(next);
+                }
+            }
+        }
+    }
+
+    private void note(String line) {
+        last.add(line);
+        if (last.size() > LAST_LINES) {
+            last.remove();
+        }
+        hasStarted |= line.contains("Kafka Server started");
+        addresses = addresses.or(() -> find(ADDRESSES, line));
+        waitForController = line.contains(" Received the metadata ")
+                ? Optional.empty()
+                : find(WAITING, line).or(() -> waitForController);
+        // The library for the metadata quorum warns of ordinary events.
+        if (WARNING.matcher(line).find() && !line.contains("(com.alipay.")) {
+            warnings.add(line);
+        }
+    }
+
+    private static Optional<String> find(Pattern pattern, String line) {
+        return pattern.matcher(line).results().findFirst().map(found -> found.group(1));
+    }
+
+    boolean hasStarted() {
+        return hasStarted;
+    }
+
+    /** Where clients can connect. */
+    Optional<String> addresses() {
+        return addresses;
+    }
+
+    /** The broker's sentence, as long as it waits for a controller. */
+    Optional<String> waitForController() {
+        return waitForController;
+    }
+
+    /** The warnings and errors since the last call. */
+    List<String> takeWarnings() {
+        var taken = List.copyOf(warnings);
+        warnings.clear();
+        return taken;
+    }
+
+    String end() {
+        return (String.join("\n", last) + "\n" + unfinished.toString(UTF_8)).strip();
+    }
+}

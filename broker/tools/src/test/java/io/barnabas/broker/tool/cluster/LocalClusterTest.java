@@ -1,0 +1,52 @@
+package io.barnabas.broker.tool.cluster;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.storage.checkpoint.MetaProperties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class LocalClusterTest {
+    @TempDir
+    Path dir;
+
+    @Test
+    void theBrokerReadsTheDirectoryThatWasFormatted() throws Exception {
+        for (var name : List.of("two  blanks ", "back\\slash\\u0041", "#a=b:c!", "tab\tand\nline", "100%d")) {
+            var cluster = new LocalCluster(dir.resolve(name));
+            cluster.create(List.of(new NodePorts(1, 2, 3)));
+            assertEquals(
+                    List.of(cluster.directory(1)),
+                    BrokerConfig.load(cluster.file(1), Map.of()).logDirs());
+            assertTrue(Files.exists(cluster.directory(1).resolve(MetaProperties.FILE)), name);
+        }
+    }
+
+    @Test
+    void pagesBeginAtTheUsualPortAndWellKnownPortsStayFree() {
+        assertEquals(
+                List.of(
+                        new NodePorts(9092, 9096, 9644),
+                        new NodePorts(9094, 9097, 9645),
+                        new NodePorts(9095, 9098, 9646)),
+                NodePorts.choose(3, Optional.empty(), port -> port != 9093));
+        assertEquals(
+                new NodePorts(9096, 9102, 9648),
+                NodePorts.choose(5, Optional.empty(), port -> true).get(4));
+        assertEquals(List.of(new NodePorts(9099, 9101, 9102)), NodePorts.choose(1, Optional.of(9099), port -> true));
+        assertEquals(
+                9100,
+                NodePorts.choose(1, Optional.of(9100), port -> true).get(0).clients());
+        assertThrows(Refusal.class, () -> NodePorts.choose(1, Optional.of(65_534), port -> true));
+    }
+}
