@@ -10,17 +10,17 @@ public final class Addresses {
     private Addresses() {}
 
     /**
-     * Reads "host:port,host:port".
+     * Reads "host:port,host:port". As in Kafka, an address may begin with a listener name: "PLAINTEXT://host:port".
      *
      * @param defaultPort for a host without a port; 0 if there must be one
      * @throws IllegalArgumentException with a sentence for the user
      */
     public static List<HostPort> parse(String text, int defaultPort) {
         List<HostPort> addresses = new ArrayList<>();
-        for (String part : text.split(",")) {
-            addresses.add(parseOne(part.trim(), defaultPort));
+        for (String part : text.trim().split("\\s*,[\\s,]*")) {
+            addresses.add(parseOne(part.replaceFirst("^[-\\w%.]*://", ""), defaultPort));
         }
-        return addresses;
+        return addresses.isEmpty() ? List.of(parseOne("", defaultPort)) : addresses;
     }
 
     private static HostPort parseOne(String text, int defaultPort) {

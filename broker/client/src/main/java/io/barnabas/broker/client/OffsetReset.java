@@ -2,8 +2,12 @@ package io.barnabas.broker.client;
 
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.barnabas.protocol.ApiException;
@@ -14,22 +18,42 @@ import io.barnabas.protocol.TopicPartition;
 public final class OffsetReset {
     private final Topics topics;
     private final Collection<TopicPartition> partitions;
+    private final Consumer<String> warnings;
 
-    /** @throws ApiException if a partition does not exist */
-    public OffsetReset(Topics topics, Collection<TopicPartition> partitions) {
+    /**
+     * @param warnings gets a sentence if offsets are beyond the end
+     * @throws ApiException if a partition does not exist or has no leader
+     */
+    public OffsetReset(Topics topics, Collection<TopicPartition> partitions, Consumer<String> warnings) {
         this.topics = topics;
         this.partitions = partitions;
-        var all = topics.all();
-        var missing = new TreeSet<>(partitions);
-        missing.removeIf(partition -> all.containsKey(partition.topic())
-                && all.get(partition.topic()).partitions().stream()
-                        .anyMatch(existing -> existing.partitionIndex() == partition.partition()));
-        if (!missing.isEmpty()) {
-            throw new ApiException(
-                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "The partitions \"" + missing.stream().map(String::valueOf).collect(Collectors.joining(","))
-                            + "\" do not exist");
+        this.warnings = warnings;
+        var leaders = PartitionLeaders.of(topics);
+        refuse(partition -> !leaders.exists(partition), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "do not exist");
+        refuse(partition -> !leaders.isLed(partition), ErrorCode.LEADER_NOT_AVAILABLE, "have no leader");
+    }
+
+    private void refuse(Predicate<TopicPartition> isBad, ErrorCode error, String problem) {
+        String bad =
+                partitions.stream().filter(isBad).sorted().map(String::valueOf).collect(Collectors.joining(","));
+        if (!bad.isEmpty()) {
+            throw new ApiException(error, "The partitions \"" + bad + "\" " + problem);
         }
+    }
+
+    /** Returns a warning if wanted offsets are beyond the ends of their partitions. */
+    public static Optional<String> beyondTheEnd(ToLongFunction<TopicPartition> wanted, Map<TopicPartition, Long> ends) {
+        var beyond = ends.keySet().stream()
+                .filter(partition -> wanted.applyAsLong(partition) > ends.get(partition))
+                .sorted()
+                .toList();
+        return beyond.stream()
+                .findFirst()
+                .map(first -> "Warning: Offset " + wanted.applyAsLong(first) + " is beyond the end of " + first
+                        + ", which is " + ends.get(first) + "."
+                        + (beyond.size() == 1
+                                ? ""
+                                : " The offset is beyond the end in " + beyond.size() + " partitions."));
     }
 
     /** The offset of the first record that is not older than this time; the end of the partition if there is none. */
@@ -80,6 +104,7 @@ public final class OffsetReset {
     public Map<TopicPartition, Long> within(Map<TopicPartition, Long> wanted) {
         var first = topics.offsets(wanted.keySet(), Topics.EARLIEST);
         var end = topics.offsets(wanted.keySet(), Topics.LATEST);
+        beyondTheEnd(wanted::get, end).ifPresent(warnings);
         Map<TopicPartition, Long> offsets = new TreeMap<>();
         wanted.forEach((partition, offset) ->
                 offsets.put(partition, Math.max(first.get(partition), Math.min(end.get(partition), offset))));

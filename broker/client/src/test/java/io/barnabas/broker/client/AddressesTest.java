@@ -16,10 +16,13 @@ class AddressesTest {
                 List.of(new HostPort("a", 1), new HostPort("::1", 2), new HostPort("localhost", 9092)),
                 Addresses.parse("a:1, [::1]:2, :9092", 0));
         assertEquals(List.of(new HostPort("a", 9092)), Addresses.parse("a", 9092));
+        assertEquals(
+                List.of(new HostPort("a", 1), new HostPort("::1", 2)),
+                Addresses.parse(" PLAINTEXT://a:1 , MY_LISTENER://[::1]:2, ", 0));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "a", "a:", "a:b", "a:0", "a:70000", "[]:1"})
+    @ValueSource(strings = {"", ",", "PLAINTEXT://", "a", "a:", "a:b", "a:0", "a:70000", "[]:1"})
     void othersAreRefused(String text) {
         assertThrows(IllegalArgumentException.class, () -> Addresses.parse(text, 0));
     }

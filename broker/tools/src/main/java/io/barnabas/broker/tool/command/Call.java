@@ -97,7 +97,9 @@ final class Call implements AutoCloseable {
             String server = value(SERVER)
                     .or(() -> Optional.ofNullable(System.getenv("BARNABAS_SERVER")))
                     .orElse(DEFAULT_SERVER);
-            client = new Client(Addresses.parse(server, DEFAULT_PORT), "barnabas", 0, RETRY_MS);
+            // bin/barnabas sets this after it has waited for the build of a broker that starts next.
+            int connectMs = Integer.getInteger("barnabas.connect.ms", 0);
+            client = new Client(Addresses.parse(server, DEFAULT_PORT), "barnabas", connectMs, RETRY_MS);
             client.onLongWait(streams.err()::println);
         }
         return client;

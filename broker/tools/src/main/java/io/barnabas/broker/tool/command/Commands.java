@@ -40,7 +40,8 @@ public final class Commands {
      * @param arguments the words of its name, then everything else
      * @return the exit code: 0, or 1 after an error, which the standard error explains
      */
-    public static int run(List<String> arguments, Streams streams) {
+    public static int run(List<String> arguments, Streams raw) {
+        var streams = raw.escaping(arguments.get(0).equals("consume"));
         var family = family(arguments.get(0));
         var command = find(family, arguments);
         try {

@@ -10,7 +10,9 @@ import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.OffsetReset;
+import io.barnabas.broker.client.PartitionLeaders;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.ApiException;
@@ -83,7 +85,7 @@ final class GroupCommands {
         group.members().forEach(member -> member.assignment().forEach(partition -> readers.put(partition, member)));
         var partitions = new TreeSet<>(committed.keySet());
         partitions.addAll(readers.keySet());
-        var ends = call.topics().offsets(partitions, Topics.LATEST);
+        var ends = call.topics().offsets(PartitionLeaders.of(call.topics()).led(partitions), Topics.LATEST);
         var table = new Table("topic", "partition", "committed", "end", "lag", "client", "host");
         for (var partition : partitions) {
             Long offset = committed.get(partition);
@@ -93,14 +95,14 @@ final class GroupCommands {
                     partition.partition(),
                     offset,
                     ends.get(partition),
-                    offset == null ? null : ends.get(partition) - offset,
+                    offset == null || !ends.containsKey(partition) ? null : ends.get(partition) - offset,
                     reader == null ? null : reader.clientId(),
                     reader == null ? null : reader.host());
         }
         if (!call.wantsJson()) {
             int members = group.members().size();
             call.out()
-                    .println("group " + group.id() + ", " + group.state() + ", " + members
+                    .println("group " + Escapes.name(group.id()) + ", " + group.state() + ", " + members
                             + (members == 1 ? " member" : " members") + ", coordinated by broker " + group.coordinator()
                             + "\n");
         }
@@ -123,8 +125,12 @@ final class GroupCommands {
                     .partitions()
                     .forEach(partition -> partitions.add(new TopicPartition(name, partition.partitionIndex())));
         }
-        var reset = new OffsetReset(call.topics(), partitions);
-        var offsets = Position.isOffset(to) ? reset.toOffset(Long.parseLong(to)) : reset.toTime(Position.time(to));
+        var reset = new OffsetReset(call.topics(), partitions, warning -> {});
+        Position.check(
+                to,
+                call.topics().offsets(partitions, Topics.LATEST),
+                call.streams().err()::println);
+        var offsets = Position.isOffset(to) ? reset.toOffset(Position.offset(to)) : reset.toTime(Position.time(to));
         var group = new GroupOffsets(call.client(), call.topics(), call.words().get(0));
         var before = group.committed();
         if (call.has(EXECUTE)) {

@@ -1,24 +1,31 @@
 package io.barnabas.broker.tool.command;
 
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
+import java.time.Clock;
 import java.time.ZoneId;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.function.Consumer;
 
+import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.tool.terminal.Times;
+import io.barnabas.protocol.TopicPartition;
 
 /** A position in partitions, in a form that is easy to type. Kafka's own words for the two ends are accepted, too. */
 final class Position {
-    static final String HELP =
-            "beginning, end, an offset, a time such as 2026-01-31T12:00, or 10m for ten minutes ago (s, m, h, d)";
-    private static final Pattern AGO = Pattern.compile("(\\d+)([smhd])");
+    static final String HELP = "beginning, end, an offset, a time such as 2026-01-31T12:00, milliseconds since 1970,"
+            + " or 1h30m for so long ago";
+    /** Marks a number as an offset, even if it looks like a time. */
+    private static final String OFFSET = "offset:";
 
     private Position() {}
 
     static boolean isOffset(String text) {
-        return text.matches("\\d{1,18}");
+        return text.strip().matches("(" + OFFSET + ")?\\d{1,18}") && !Times.isMillis(text.strip());
+    }
+
+    /** Returns the number in a text for which {@link #isOffset} holds. */
+    static long offset(String text) {
+        return Long.parseLong(text.strip().replace(OFFSET, ""));
     }
 
     /**
@@ -27,33 +34,28 @@ final class Position {
      * @throws IllegalArgumentException with a sentence if the text is something else
      */
     static long time(String text) {
-        if (text.equals("beginning") || text.equals("earliest")) {
-            return Topics.EARLIEST;
+        return switch (text.strip()) {
+            case "beginning", "earliest" -> Topics.EARLIEST;
+            case "end", "latest" -> Topics.LATEST;
+            default -> new Times(Clock.system(ZoneId.systemDefault())).parse(text);
+        };
+    }
+
+    /**
+     * Compares a position with the ends of the partitions, and warns if it is an offset beyond them.
+     *
+     * @throws IllegalArgumentException if it is a time, but also an offset that exists
+     */
+    static void check(String text, Map<TopicPartition, Long> ends, Consumer<String> warnings) {
+        String word = text.strip();
+        if (Times.isMillis(word) && ends.values().stream().anyMatch(end -> end >= Long.parseLong(word))) {
+            throw new IllegalArgumentException(
+                    word + " can be an offset or milliseconds since 1970. Write " + OFFSET + word + " or a date.");
         }
-        if (text.equals("end") || text.equals("latest")) {
-            return Topics.LATEST;
-        }
-        var ago = AGO.matcher(text);
-        if (ago.matches()) {
-            long unitMs =
-                    switch (ago.group(2)) {
-                        case "s" -> 1_000;
-                        case "m" -> 60_000;
-                        case "h" -> 3_600_000;
-                        default -> 86_400_000;
-                    };
-            return System.currentTimeMillis() - Long.parseLong(ago.group(1)) * unitMs;
-        }
-        try {
-            if (text.endsWith("Z")) {
-                return Instant.parse(text).toEpochMilli();
-            }
-            var local = text.contains("T")
-                    ? LocalDateTime.parse(text)
-                    : LocalDate.parse(text).atStartOfDay();
-            return local.atZone(ZoneId.systemDefault()).toInstant().toEpochMilli();
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a position. Write " + HELP + ".");
+        if (isOffset(word)) {
+            String hint = word.length() == 10 ? " For seconds since 1970, write @" + word + "." : "";
+            OffsetReset.beyondTheEnd(partition -> offset(word), ends)
+                    .ifPresent(warning -> warnings.accept(warning + hint));
         }
     }
 }

@@ -16,6 +16,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
+import io.barnabas.broker.client.PartitionLeaders;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
@@ -171,7 +172,7 @@ final class GroupDescriptions {
         if (all.isEmpty()) {
             return;
         }
-        var ends = call.topics().offsets(all, Topics.LATEST);
+        var ends = call.topics().offsets(PartitionLeaders.of(call.topics()).led(all), Topics.LATEST);
         Map<TopicPartition, Long> epochs =
                 verbose ? new GroupOffsets(client, call.topics(), group.id()).leaderEpochs() : Map.of();
         List<String> titles = new ArrayList<>(List.of(
@@ -199,7 +200,7 @@ final class GroupDescriptions {
                     partition.partition(),
                     offset,
                     ends.get(partition),
-                    offset == null ? null : ends.get(partition) - offset,
+                    offset == null || !ends.containsKey(partition) ? null : ends.get(partition) - offset,
                     member == null ? null : member.id(),
                     member == null ? null : member.host(),
                     member == null ? null : member.clientId()));

@@ -1,19 +1,12 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
@@ -21,6 +14,7 @@ import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -32,6 +26,7 @@ final class GroupOffsetResets {
     };
 
     private final ScriptCall call;
+    private Map<String, Map<TopicPartition, Long>> fromFile = Map.of();
 
     GroupOffsetResets(ScriptCall call) {
         this.call = call;
@@ -81,6 +76,12 @@ final class GroupOffsetResets {
     }
 
     void run(List<String> groups) throws IOException {
+        var onlyGroup = Optional.of(call.values("group"))
+                .filter(named -> named.size() == 1)
+                .map(named -> named.get(0));
+        if (call.has("from-file")) {
+            fromFile = OffsetsCsv.read(first("from-file"), onlyGroup);
+        }
         Map<String, Map<TopicPartition, Long>> plans = new HashMap<>();
         for (var group : groups) {
             String state = state(group);
@@ -100,9 +101,7 @@ final class GroupOffsetResets {
             plans.put(group, plan);
         }
         if (call.has("export")) {
-            plans.forEach((group, plan) -> plan.forEach((partition, offset) -> call.out()
-                    .println((groups.size() == 1 && call.has("group") ? "" : group + ",") + partition.topic() + ","
-                            + partition.partition() + "," + offset)));
+            OffsetsCsv.write(plans, onlyGroup.isEmpty(), EscapingStream.forExport(call.out()));
         } else {
             var columns = new Columns(new String[] {"GROUP", "TOPIC", "PARTITION", "NEW-OFFSET"}, 15, 15, 10, 0);
             plans.forEach((group, plan) -> plan.forEach(
@@ -134,7 +133,9 @@ final class GroupOffsetResets {
         } else if (!call.has("from-file")) {
             throw new UsageException("One of the reset scopes should be defined: --all-topics, --topic.");
         }
-        var reset = new OffsetReset(call.topics(), partitions);
+        var wanted = fromFile.getOrDefault(group, Map.of());
+        partitions.addAll(wanted.keySet());
+        var reset = new OffsetReset(call.topics(), partitions, call.streams().err()::println);
         if (call.has("to-offset")) {
             return reset.toOffset(wholeNumber("to-offset"));
         } else if (call.has("to-earliest")) {
@@ -144,12 +145,14 @@ final class GroupOffsetResets {
         } else if (call.has("shift-by")) {
             return reset.shifted(offsets.committed(), wholeNumber("shift-by"));
         } else if (call.has("to-datetime")) {
-            return toTime(reset, partitions, time(call.value("to-datetime").orElseThrow()));
+            return toTime(reset, partitions, dateTime(first("to-datetime")));
         } else if (call.has("by-duration")) {
-            long agoMs = duration(call.value("by-duration").orElseThrow()).toMillis();
-            return toTime(reset, partitions, System.currentTimeMillis() - agoMs);
+            return toTime(reset, partitions, time(first("by-duration"), "Text cannot be parsed to a Duration"));
         } else if (call.has("from-file")) {
-            return reset.within(fromFile(group));
+            if (wanted.isEmpty()) {
+                KafkaConsumerGroups.error(call, "No reset plan for group " + group + " found.");
+            }
+            return reset.within(wanted);
         } else if (call.has("to-current")) {
             return reset.toCurrent(offsets.committed());
         }
@@ -169,7 +172,7 @@ final class GroupOffsetResets {
     }
 
     private long wholeNumber(String option) {
-        String text = call.value(option).orElseThrow();
+        String text = first(option);
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
@@ -177,51 +180,27 @@ final class GroupOffsetResets {
         }
     }
 
-    private static Duration duration(String text) {
-        try {
-            return Duration.parse(text);
-        } catch (DateTimeException e) {
-            throw new ApiException(ErrorCode.INVALID_REQUEST, "Text cannot be parsed to a Duration");
-        }
+    /** Of several values, Kafka's script takes the first. */
+    private String first(String option) {
+        return call.values(option).get(0);
     }
 
-    /** A time without a zone is in UTC, as in Kafka. */
-    private static long time(String text) {
-        if (!text.contains("T")) {
-            throw new ApiException(
-                    ErrorCode.INVALID_REQUEST,
-                    "java.text.ParseException: Error parsing timestamp. It does not contain a 'T' according to ISO8601"
-                            + " format");
-        }
-        try {
-            return text.matches(".*(Z|[+-]\\d\\d:?\\d\\d)$")
-                    ? OffsetDateTime.parse(text.replaceAll("([+-]\\d\\d)(\\d\\d)$", "$1:$2"))
-                            .toInstant()
-                            .toEpochMilli()
-                    : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC).toEpochMilli();
-        } catch (DateTimeException e) {
-            throw new ApiException(ErrorCode.INVALID_REQUEST, "java.text.ParseException: " + e.getMessage());
-        }
+    private long dateTime(String text) {
+        return time(
+                text,
+                "java.text.ParseException: "
+                        + (text.contains("T")
+                                ? "Unparseable date: \"" + text + (text.matches(".*T.*[-+Z].*") ? "\"" : "Z\"")
+                                : "Error parsing timestamp. It does not contain a 'T' according to ISO8601 format"));
     }
 
-    /** Reads lines "topic,partition,offset" or "group,topic,partition,offset". */
-    private Map<TopicPartition, Long> fromFile(String group) throws IOException {
-        Map<TopicPartition, Long> offsets = new TreeMap<>();
-        for (var line : Files.readAllLines(Path.of(call.value("from-file").orElseThrow()))) {
-            String[] cells = line.trim().split(",");
-            int first = cells.length - 3;
-            if (first < 0 || first > 1 || !(cells[first + 1] + cells[first + 2]).matches("\\d+")) {
-                throw new IOException("The line \"" + line + "\" is not TOPIC,PARTITION,OFFSET.");
-            }
-            if (first == 0 || cells[0].equals(group)) {
-                offsets.put(
-                        new TopicPartition(cells[first], Integer.parseInt(cells[first + 1])),
-                        Long.parseLong(cells[first + 2]));
-            }
+    /** Reads a time. For a bad one, the standard output gets Kafka's complaint, and the standard error the cause. */
+    private long time(String text, String complaint) {
+        try {
+            return ScriptTimes.parse(text);
+        } catch (IllegalArgumentException e) {
+            call.streams().err().println(e.getMessage());
+            throw new ApiException(ErrorCode.INVALID_REQUEST, complaint);
         }
-        if (offsets.isEmpty()) {
-            KafkaConsumerGroups.error(call, "No reset plan for group " + group + " found.");
-        }
-        return offsets;
     }
 }

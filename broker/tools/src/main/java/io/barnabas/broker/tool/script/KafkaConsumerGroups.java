@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.barnabas.broker.client.GroupAdmin;
+import io.barnabas.broker.text.Escapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -52,7 +53,7 @@ final class KafkaConsumerGroups implements Script {
                 .withRequiredArg()
                 .describedAs("TOPIC");
         parser.accepts("all-topics", "all topics for which the group has offsets");
-        parser.accepts("timeout", "has no effect on the output")
+        parser.accepts("timeout", "how long to wait for the cluster")
                 .withRequiredArg()
                 .describedAs("MS");
         parser.accepts("members", "shows the members").availableIf(describe);
@@ -73,10 +74,12 @@ final class KafkaConsumerGroups implements Script {
         parser.accepts("shift-by", "moves by this number of records")
                 .withRequiredArg()
                 .describedAs("N");
-        parser.accepts("to-datetime", "moves to this time").withRequiredArg().describedAs("YYYY-MM-DDTHH:mm:SS.sss");
-        parser.accepts("by-duration", "moves back by this duration from now")
+        parser.accepts("to-datetime", "moves to this time, such as 2026-01-31T12:00:00.000; in UTC if it names no zone")
                 .withRequiredArg()
-                .describedAs("PnDTnHnMnS");
+                .describedAs("TIME");
+        parser.accepts("by-duration", "moves back by this duration from now, such as PT1H30M or 1h30m")
+                .withRequiredArg()
+                .describedAs("DURATION");
         parser.accepts("from-file", "takes the offsets from a CSV file")
                 .withRequiredArg()
                 .describedAs("FILE");
@@ -175,7 +178,7 @@ final class KafkaConsumerGroups implements Script {
         var types = choice(call, "type", Map.of("classic", "classic", "consumer", "consumer"));
         var groups = new GroupAdmin(call.client()).list(states, types);
         if (!call.has("state") && !call.has("type")) {
-            groups.forEach(group -> call.out().println(group.groupId()));
+            groups.forEach(group -> call.out().println(Escapes.name(group.groupId())));
             return;
         }
         int width = groups.stream().mapToInt(group -> group.groupId().length()).reduce(15, Math::max);
@@ -190,7 +193,7 @@ final class KafkaConsumerGroups implements Script {
             call.out()
                     .printf(
                             format,
-                            group.groupId(),
+                            Escapes.name(group.groupId()),
                             call.has("type") ? type : "",
                             call.has("state") ? group.groupState() : "");
         }

@@ -8,7 +8,9 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
+import io.barnabas.broker.client.PartitionLeaders;
 import io.barnabas.protocol.TopicPartition;
 import joptsimple.OptionParser;
 
@@ -17,8 +19,19 @@ final class KafkaGetOffsets implements Script {
     /** A topic, and after a colon one partition or a range of which either end may be missing. */
     private static final Pattern RULE = Pattern.compile("([^:,]*)(?::(?:(\\d+)|(\\d*)-(\\d*))?)?");
 
-    private static final Map<String, Long> TIMES =
-            Map.of("latest", -1L, "earliest", -2L, "max-timestamp", -3L, "earliest-local", -4L, "latest-tiered", -5L);
+    private static final Map<String, Long> TIMES = Map.of(
+            "latest",
+            -1L,
+            "earliest",
+            -2L,
+            "max-timestamp",
+            -3L,
+            "earliest-local",
+            -4L,
+            "latest-tiered",
+            -5L,
+            "earliest-pending-upload",
+            -6L);
 
     @Override
     public void declare(OptionParser parser) {
@@ -32,7 +45,9 @@ final class KafkaGetOffsets implements Script {
         parser.accepts("topic-partitions", "topics with their partitions, such as a:1,b:0-3,c")
                 .withRequiredArg()
                 .describedAs("TOPIC:N,...");
-        parser.accepts("time", "milliseconds since 1970, or latest, earliest, max-timestamp")
+        parser.accepts(
+                        "time",
+                        "milliseconds since 1970, a date, or latest, earliest, max-timestamp, earliest-local, latest-tiered, earliest-pending-upload")
                 .withRequiredArg()
                 .describedAs("TIME")
                 .defaultsTo("latest");
@@ -63,10 +78,14 @@ final class KafkaGetOffsets implements Script {
             call.streams().err().println("No partition matches. Check --topic, --partitions and --topic-partitions.");
             return 1;
         }
+        var leaders = PartitionLeaders.of(call.topics());
+        partitions.stream()
+                .filter(partition -> !leaders.isLed(partition))
+                .forEach(partition -> call.streams().err().println("Skipping " + partition + ", which has no leader."));
         // In the order of the alphabet, so that partition 10 comes before partition 2.
         var lines = new TreeMap<String, Long>();
         call.topics()
-                .offsets(partitions, time)
+                .offsets(leaders.led(partitions), time)
                 .forEach((partition, offset) -> lines.put(partition.topic() + ":" + partition.partition(), offset));
         lines.forEach((partition, offset) -> {
             if (offset >= 0) {
@@ -81,15 +100,14 @@ final class KafkaGetOffsets implements Script {
             return TIMES.get(text);
         }
         try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new UsageException("Malformed time argument " + text
-                    + ". Use latest, earliest, max-timestamp or milliseconds since 1970.");
+            return text.matches("[-+]?\\d+") ? Long.parseLong(text) : ScriptTimes.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("Malformed time argument. " + e.getMessage());
         }
     }
 
     private static Predicate<TopicPartition> topicsAndPartitions(ScriptCall call) {
-        var topics = Pattern.compile(call.value("topic").orElse(".*").replace(',', '|'));
+        var topics = regex(call.value("topic").orElse(".*").replace(',', '|'));
         List<Integer> partitions = new ArrayList<>();
         for (var number : call.value("partitions").orElse("").split(",")) {
             if (!number.isEmpty()) {
@@ -107,12 +125,20 @@ final class KafkaGetOffsets implements Script {
             if (!found.matches()) {
                 throw new UsageException("Invalid rule specification: " + rule);
             }
-            var topic = Pattern.compile(found.group(1).isEmpty() ? ".*" : found.group(1));
+            var topic = regex(found.group(1).isEmpty() ? ".*" : found.group(1));
             var numbers = numbers(found.group(2), found.group(3), found.group(4));
             any = any.or(
                     partition -> topic.matcher(partition.topic()).matches() && numbers.test(partition.partition()));
         }
         return any;
+    }
+
+    private static Pattern regex(String text) {
+        try {
+            return Pattern.compile(text);
+        } catch (PatternSyntaxException e) {
+            throw new UsageException(text + " is not a regular expression: " + e.getDescription() + ".");
+        }
     }
 
     /** One number, or a range whose end does not belong to it. */

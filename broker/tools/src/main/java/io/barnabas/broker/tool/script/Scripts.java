@@ -36,7 +36,8 @@ public final class Scripts {
     }
 
     /** @return the exit code */
-    public static int run(String name, List<String> arguments, Streams streams) {
+    public static int run(String name, List<String> arguments, Streams raw) {
+        var streams = raw.escaping(name.equals("kafka-console-consumer"));
         var script = named(name);
         var parser = new OptionParser();
         script.declare(parser);

@@ -23,4 +23,13 @@ public record Streams(InputStream in, PrintStream out, PrintStream err, boolean 
         return new Streams(
                 System.in, new PrintStream(out, false, UTF_8), System.err, Boolean.getBoolean("barnabas.progress"));
     }
+
+    /**
+     * Returns streams that escape control characters.
+     *
+     * @param printsRecords whether the standard output is for records, whose bytes must stay as they are
+     */
+    public Streams escaping(boolean printsRecords) {
+        return new Streams(in, printsRecords ? out : new EscapingStream(out), new EscapingStream(err), progress);
+    }
 }
