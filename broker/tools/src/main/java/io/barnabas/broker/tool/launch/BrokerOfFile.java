@@ -31,11 +31,12 @@ final class BrokerOfFile {
         }
         var settings = NodeSettings.read(file, Map.of());
         // The relative paths in the file of another project say nothing about the brokers of this one.
-        var byData = running.stream()
-                .filter(broker -> settings.directories().stream()
-                        .anyMatch(dir -> (dir.isAbsolute() || broker.hasFileBeside(file))
-                                && broker.uses(here.resolve(dir).normalize())))
-                .toList();
+        var byData = (settings.namesDirectories() ? running : started)
+                .stream()
+                        .filter(broker -> settings.directories().stream()
+                                .anyMatch(dir -> (dir.isAbsolute() || broker.hasFileBeside(file))
+                                        && broker.uses(here.resolve(dir).normalize())))
+                        .toList();
         var both = byData.stream().filter(started::contains).toList();
         if (!both.isEmpty()) {
             return both;

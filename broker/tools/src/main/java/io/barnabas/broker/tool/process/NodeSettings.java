@@ -57,6 +57,11 @@ public record NodeSettings(Map<String, String> values) {
                 .toList();
     }
 
+    /** False if the node has the default directory, as any file without these keys would say. */
+    public boolean namesDirectories() {
+        return DIRECTORY_KEYS.stream().anyMatch(key -> !text(key).isEmpty());
+    }
+
     /** The directories that the node writes to, as they are written: they may be relative. */
     public List<Path> directories() {
         var logs = Stream.of(
