@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -42,6 +44,8 @@ final class ClusterQuestions {
 
     /** A controller that has not fetched metadata for this long does not work. */
     private static final long SILENCE_MS = 5_000;
+
+    private static final int PAUSE_MS = 200;
 
     /** The first version of DescribeCluster that tells of brokers that do not run. */
     private static final int TELLS_FENCED_BROKERS = 2;
@@ -160,7 +164,29 @@ final class ClusterQuestions {
         }
 
         var nodes = answers.stream().map(CompletableFuture::join).toList();
+        if (controller >= 0 && lacksMajority(voters, nodes) && stepsDown(address)) {
+            controller = -1;
+        }
         return new ClusterState(nodes, controller, voters, silent, partitions(metadata.topics(), minInsync, ends));
+    }
+
+    private static boolean lacksMajority(List<Integer> voters, List<ClusterState.Node> nodes) {
+        long down = nodes.stream()
+                .filter(node -> node.status() == ClusterState.Status.DOWN && voters.contains(node.id()))
+                .count();
+        return 2 * down >= voters.size();
+    }
+
+    /** A controller calls itself active for a moment after it has lost the others, unless only we cannot reach them. */
+    private boolean stepsDown(HostPort address) {
+        long beganNanos = System.nanoTime();
+        while (quorum(address).errorCode() == ErrorCode.NONE.code()) {
+            if (System.nanoTime() - beganNanos > TimeUnit.MILLISECONDS.toNanos(SILENCE_MS)) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
+        }
+        return true;
     }
 
     /** Asks a node for its state, and adds its log end offsets to those of the others. */

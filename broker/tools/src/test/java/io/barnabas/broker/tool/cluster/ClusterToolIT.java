@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.Launcher;
@@ -67,14 +66,10 @@ class ClusterToolIT {
 
     /** A new cluster may change its controller once more. */
     private static Answer awaitStatus(String servers, int code) throws InterruptedException {
-        return awaitStatus(servers, answer -> answer.code() == code);
-    }
-
-    private static Answer awaitStatus(String servers, Predicate<Answer> expected) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (true) {
             var answer = status(servers);
-            if (expected.test(answer)) {
+            if (answer.code() == code) {
                 return answer;
             }
             assertTrue(System.nanoTime() < deadlineNanos, answer::toString);
@@ -99,9 +94,10 @@ class ClusterToolIT {
             assertTrue(left.hasLine(" *1 +\\S+:\\d+ +down.*"), left::toString);
             assertTrue(left.hasLine("Node 1 does not answer."), left::toString);
             cluster.stop(2);
-            // Node 3 may be the active controller for a moment longer.
-            var noController = "No controller is active: more than half of the controllers must run\\.";
-            awaitStatus(servers, answer -> answer.code() == 2 && answer.hasLine(noController));
+            // Already the first answer must say so, although node 3 may call itself active for a moment longer.
+            var noController = "No controller is active: more than half of the controllers (\\[.*] )?must run\\.";
+            var alone = status(servers);
+            assertTrue(alone.code() == 2 && alone.hasLine(noController), alone::toString);
             var topics = command(servers, "topic", "list");
             assertEquals(0, topics.code(), topics::toString);
             assertTrue(topics.hasLine("t +3 .*"), topics::toString);
