@@ -18,8 +18,6 @@ import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.broker.tool.launch.Signals;
 import io.barnabas.broker.tool.process.BrokerProcess;
 
-import static org.awaitility.Awaitility.await;
-
 /** Starts and stops the nodes of a cluster on this machine. */
 final class NodeProcesses {
     private final LocalCluster cluster;
