@@ -1,5 +1,6 @@
 package io.barnabas.broker;
 
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,15 +123,21 @@ class TransactionsIT {
         try (var broker = TestBroker.start(logDir);
                 var admin = Admin.create(broker.clientSettings())) {
             create(admin, (short) 2);
+            var sent = List.<List<String>>of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
             try (var producer = producer(broker, "busy")) {
                 producer.initTransactions();
                 for (int transaction = 0; transaction < 30; transaction++) {
                     producer.beginTransaction();
                     for (int i = 0; i < 500; i++) {
-                        producer.send(new ProducerRecord<>("t", "x".repeat(200)));
+                        var value = transaction + " " + i + " " + "x".repeat(200);
+                        sent.get(i % 3).add(value);
+                        producer.send(new ProducerRecord<>("t", i % 3, null, value));
                     }
                     producer.commitTransaction();
                 }
+            }
+            for (int partition = 0; partition < 3; partition++) {
+                assertIterableEquals(sent.get(partition), read(broker, partition));
             }
         }
     }

@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What a cluster costs as it grows: creating topics, idling, writing, a broker that dies, and a rolling restart. The page
- * docs/cluster.md has the figures, and the command that measures them again.
+ * docs/performance.md has the figures, and the command that measures them again.
  */
 class GrowthSimulation {
     private static final int PARTITIONS_PER_TOPIC = 100;
@@ -59,8 +59,7 @@ class GrowthSimulation {
         run(4, 1);
         var few = run(4, 2);
         var many = run(4, 8);
-        // Once a second, a broker goes through its partitions, which allocates a little for each.
-        assertAtMost(2, few.idle.allocated(), many.idle.allocated(), "Bytes allocated while nothing happens");
+        assertAtMost(1.5, few.idle.allocated(), many.idle.allocated(), "Bytes allocated while nothing happens");
         assertAtMost(
                 1.5, few.write.allocated(), many.write.allocated(), "Bytes allocated for records of one partition");
         assertAtMost(

@@ -1,5 +1,6 @@
 package io.barnabas.storage.log;
 
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.Collections;
 
@@ -28,6 +29,8 @@ final class LogState {
 
     volatile LogConfig config;
     volatile LogView view;
+    /** One object, because the flush check would otherwise allocate one for each log every second. */
+    final Supplier<LogView> currentView = () -> view;
     /** Offset below which the log was compacted; −1 if it never was. */
     volatile long cleanedOffset;
     /**

@@ -386,12 +386,12 @@ public final class PartitionLog {
      * then be repeated later.
      */
     public void flushUnlessFull(long nowMs) throws StorageException {
-        state.flusher.flushUnlessFull(() -> state.view, nowMs);
+        state.flusher.flushUnlessFull(state.currentView, nowMs);
     }
 
     /** Makes rolled segments and their indexes durable, if there is space. Thread-safe; may wait for the disk. */
     public void flushRolled(long nowMs) throws StorageException {
-        state.flusher.flushRolled(() -> state.view, nowMs);
+        state.flusher.flushRolled(state.currentView, nowMs);
     }
 
     /** Whether {@code flush.ms} has passed since the last flush. Thread-safe. */
@@ -407,7 +407,7 @@ public final class PartitionLog {
 
     /** The offset to write to the recovery point checkpoint. Thread-safe. */
     public long recoveryCheckpoint() {
-        return state.recoveryCheckpoint.begin(() -> state.view);
+        return state.recoveryCheckpoint.begin(state.currentView);
     }
 
     /** Called after the recovery point checkpoint was written with this offset. */
