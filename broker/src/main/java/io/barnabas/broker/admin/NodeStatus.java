@@ -19,7 +19,7 @@ public final class NodeStatus implements AdminEndpoint.Pages {
 
     private record Started(Supplier<CheckResult> healthz, Supplier<CheckResult> readyz, AdminEndpoint.Pages pages) {}
 
-    /** @param step continues the sentence "It ..." */
+    /** Says what the node does now. {@code step} continues the sentence "It ...". */
     public void starting(String step) {
         startStep = step;
     }

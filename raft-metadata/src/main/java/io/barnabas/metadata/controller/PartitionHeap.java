@@ -62,7 +62,7 @@ public record PartitionHeap(long heapBytes) {
     /** The option for a heap in which all this fits. It allows for the part that the JVM does not report. */
     public static String optionFor(long replicas, long topics, long partitions) {
         long bytes = (replicas * REPLICA_BYTES + topics * TOPIC_BYTES + partitions * PARTITION_BYTES) / 2 * 3;
-        long mib = (bytes + BASE_BYTES) / 8 * 9 >> 20;
+        long mib = ((bytes + BASE_BYTES) / 8 * 9) >> 20;
         return "-Xmx" + (mib / 64 + 1) * 64 + "m";
     }
 }
