@@ -10,6 +10,8 @@ import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResou
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+import io.barnabas.protocol.message.ListConfigResourcesRequest;
+import io.barnabas.protocol.message.ListConfigResourcesResponse;
 
 /** Reads and changes settings. All methods throw ApiException with the broker's error message. */
 public final class ConfigAdmin {
@@ -93,6 +95,16 @@ public final class ConfigAdmin {
      * @param changes the new value of each; null deletes the setting, so that the default applies
      */
     public void alter(Type type, String name, Map<String, String> changes) {
+        var request = request(type, name, changes);
+        check(isOneBroker(type, List.of(name)) ? client.ask(Integer.parseInt(name), request) : client.ask(request));
+    }
+
+    /** Like {@link #alter}, for a client of controllers: the active one also stores the settings of a broker. */
+    public void alterAtController(Type type, String name, Map<String, String> changes) {
+        check(client.ask(request(type, name, changes)));
+    }
+
+    private static IncrementalAlterConfigsRequest request(Type type, String name, Map<String, String> changes) {
         var resource = new IncrementalAlterConfigsRequest.AlterConfigsResource()
                 .resourceType(type.id())
                 .resourceName(name);
@@ -101,9 +113,20 @@ public final class ConfigAdmin {
                         .name(key)
                         .value(value)
                         .configOperation(value == null ? DELETE : SET)));
-        var request = new IncrementalAlterConfigsRequest().resources(List.of(resource));
-        IncrementalAlterConfigsResponse response =
-                isOneBroker(type, List.of(name)) ? client.ask(Integer.parseInt(name), request) : client.ask(request);
+        return new IncrementalAlterConfigsRequest().resources(List.of(resource));
+    }
+
+    private static void check(IncrementalAlterConfigsResponse response) {
         response.responses().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+    }
+
+    /** Lists the resources of a type that have settings. */
+    public List<String> configured(Type type) {
+        ListConfigResourcesResponse response =
+                client.ask(new ListConfigResourcesRequest().resourceTypes(List.of(type.id())));
+        Client.check(response.errorCode(), null);
+        return response.configResources().stream()
+                .map(resource -> resource.resourceName())
+                .toList();
     }
 }

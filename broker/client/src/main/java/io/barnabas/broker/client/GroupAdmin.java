@@ -45,15 +45,24 @@ public final class GroupAdmin {
         var request = new ListGroupsRequest()
                 .statesFilter(List.copyOf(states))
                 .typesFilter(types.isEmpty() ? List.of("classic", CONSUMERS) : List.copyOf(types));
+        return list(request).stream()
+                // Groups that only commit offsets have no protocol.
+                .filter(group -> group.protocolType().equals(CONSUMERS)
+                        || group.protocolType().isEmpty())
+                .toList();
+    }
+
+    /** Lists the groups of every kind, also those of Kafka Connect. */
+    public List<ListedGroup> listAll() {
+        return list(new ListGroupsRequest());
+    }
+
+    private List<ListedGroup> list(ListGroupsRequest request) {
         List<ListedGroup> groups = new ArrayList<>();
         for (var broker : client.brokers()) {
             ListGroupsResponse response = client.ask(broker.nodeId(), request);
             Client.check(response.errorCode(), null);
-            response.groups().stream()
-                    // Groups that only commit offsets have no protocol.
-                    .filter(group -> group.protocolType().equals(CONSUMERS)
-                            || group.protocolType().isEmpty())
-                    .forEach(groups::add);
+            groups.addAll(response.groups());
         }
         return groups;
     }

@@ -16,15 +16,17 @@ import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.migration.Adoption;
 import io.barnabas.broker.migration.HandBack;
+import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.protocol.NativeLibraries;
 import io.barnabas.storage.file.FileFailure;
+import joptsimple.OptionException;
+import joptsimple.OptionParser;
 
 /**
  * The program behind {@code bin/barnabas adopt} and {@code hand-back}, which move the data of a stopped broker from
  * Apache Kafka to Barnabas and back. Without {@code --yes} it only describes the consequences.
  */
 public final class MigrationTool {
-    private static final String YES = "--yes";
     private static final String USAGE = String.join(
             System.lineSeparator(),
             "usage: barnabas adopt FILE [--yes]",
@@ -49,7 +51,7 @@ public final class MigrationTool {
     /** @param args the command, then its arguments */
     public static void main(String[] args) {
         Logging.startForTool();
-        System.exit(run(Arrays.asList(args), System.out, System.err));
+        System.exit(run(Arrays.asList(args), new EscapingStream(System.out), new EscapingStream(System.err)));
     }
 
     /** @return the exit code */
@@ -65,9 +67,16 @@ public final class MigrationTool {
         }
         var file = Path.of(args.get(1));
         try {
-            var options = Arguments.parse(args.subList(2, args.size()), List.of(), List.of(YES));
+            var parser = new OptionParser(false);
+            var yes = parser.accepts("yes");
+            var options = parser.parse(args.subList(2, args.size()).toArray(String[]::new));
+            if (!options.nonOptionArguments().isEmpty()) {
+                err.println(USAGE);
+                err.println("Unrecognized arguments: " + options.nonOptionArguments());
+                return 1;
+            }
             var config = BrokerConfig.load(file, Map.of());
-            var tool = new MigrationTool(config, file, options.has(YES), out, err);
+            var tool = new MigrationTool(config, file, options.has(yes), out, err);
             NativeLibraries.findPlace(config.logDirs());
             var owner = DataOwner.of(config);
             try {
@@ -77,7 +86,7 @@ public final class MigrationTool {
             } finally {
                 owner.receiveNewFiles().forEach(err::println);
             }
-        } catch (Arguments.UsageException e) {
+        } catch (OptionException e) {
             err.println(USAGE);
             err.println(e.getMessage());
         } catch (ConfigException e) {

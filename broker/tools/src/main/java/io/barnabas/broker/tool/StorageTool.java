@@ -19,8 +19,14 @@ import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
+import io.barnabas.broker.tool.terminal.EscapingStream;
+import io.barnabas.broker.tool.terminal.Subcommands;
+import io.barnabas.broker.tool.terminal.Subcommands.Mistake;
+import io.barnabas.broker.tool.terminal.Subcommands.Parsed;
+import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.MetaProperties;
+import joptsimple.OptionParser;
 
 /**
  * The program behind bin/kafka-storage.sh, with the commands info, format, random-uuid, version-mapping and
@@ -28,10 +34,17 @@ import io.barnabas.storage.checkpoint.MetaProperties;
  */
 public final class StorageTool {
 
-    private static final String CONFIG = "--config/-c";
-    private static final String CLUSTER_ID = "--cluster-id/-t";
-    private static final String RELEASE = "--release-version/-r";
-    private static final String FEATURE = "--feature/-f";
+    private static final Subcommands COMMANDS = new Subcommands(
+            "kafka-storage",
+            parser -> {},
+            List.of(
+                    new Subcommand("info", "describes the log directories of a node", StorageTool::declareConfig),
+                    new Subcommand("format", "prepares the log directories of a node", StorageTool::declareFormat),
+                    new Subcommand(
+                            "version-mapping", "prints the feature levels of a release", StorageTool::declareRelease),
+                    new Subcommand(
+                            "feature-dependencies", "prints what a feature level needs", StorageTool::declareFeature),
+                    new Subcommand("random-uuid", "prints a new id", parser -> {})));
 
     private static final String ELR = "eligible.leader.replicas.version";
     /** KIP-966 needs partition records with these replicas. */
@@ -47,34 +60,29 @@ public final class StorageTool {
     private StorageTool() {}
 
     public static void main(String[] args) {
-        System.exit(run(Arrays.asList(args), System.out, System.err));
+        System.exit(run(Arrays.asList(args), new EscapingStream(System.out), new EscapingStream(System.err)));
     }
 
     /** @return the exit code */
     static int run(List<String> args, PrintStream out, PrintStream err) {
-        var command = args.isEmpty() ? "" : args.get(0);
-        var rest = args.isEmpty() ? args : args.subList(1, args.size());
+        if (Subcommands.asksForHelp(args)) {
+            COMMANDS.printHelp(out);
+            return 0;
+        }
         try {
-            if (command.equals("-h") || command.equals("--help") || rest.contains("-h") || rest.contains("--help")) {
-                out.println(usage());
-                return 0;
-            }
-            switch (command) {
-                case "random-uuid" -> out.println(Uuid.random());
+            var arguments = COMMANDS.parse(args);
+            switch (arguments.command()) {
                 case "info" -> {
-                    return info(config(Arguments.parse(rest, List.of(CONFIG), List.of())), out);
+                    return info(config(arguments), out);
                 }
-                case "format" -> format(rest, out);
-                case "version-mapping" -> versionMapping(rest, out);
-                case "feature-dependencies" -> featureDependencies(rest, out);
-                default ->
-                    throw new Arguments.UsageException(
-                            command.isEmpty() ? "too few arguments" : "invalid choice: '" + command + "'");
+                case "format" -> format(arguments, out);
+                case "version-mapping" -> versionMapping(arguments, out);
+                case "feature-dependencies" -> featureDependencies(arguments, out);
+                default -> out.println(Uuid.random());
             }
             return 0;
-        } catch (Arguments.UsageException e) {
-            err.println(usage());
-            err.println("kafka-storage: error: " + e.getMessage());
+        } catch (Mistake e) {
+            COMMANDS.printMistake(e.getMessage(), err);
             return 1;
         } catch (Refusal | ConfigException e) {
             err.println(e.getMessage());
@@ -82,21 +90,42 @@ public final class StorageTool {
         }
     }
 
-    private static String usage() {
-        return String.join(
-                System.lineSeparator(),
-                "usage: kafka-storage {info,format,version-mapping,feature-dependencies,random-uuid} ...",
-                "  info                  --config FILE",
-                "  format                --config FILE --cluster-id ID [--ignore-formatted] [--standalone |",
-                "                        --no-initial-controllers | --initial-controllers LIST]",
-                "                        [--release-version VERSION] [--feature NAME=LEVEL]",
-                "  version-mapping       [--release-version VERSION]",
-                "  feature-dependencies  --feature NAME=LEVEL",
-                "  random-uuid");
+    private static void declare(OptionParser parser, String name, String letter, String value, String description) {
+        parser.acceptsAll(List.of(name, letter), description).withRequiredArg().describedAs(value);
     }
 
-    private static BrokerConfig config(Arguments arguments) {
-        return BrokerConfig.load(Path.of(arguments.required(CONFIG)), Map.of());
+    private static void declareConfig(OptionParser parser) {
+        declare(parser, "config", "c", "FILE", "the configuration of the node");
+    }
+
+    private static void declareRelease(OptionParser parser) {
+        declare(parser, "release-version", "r", "VERSION", "a release such as 4.0; the newest if not given");
+    }
+
+    private static void declareFeature(OptionParser parser) {
+        declare(parser, "feature", "f", "NAME=LEVEL", "a feature; may be given several times");
+    }
+
+    private static void declareFormat(OptionParser parser) {
+        declareConfig(parser);
+        declareRelease(parser);
+        declareFeature(parser);
+        declare(parser, "cluster-id", "t", "ID", "the id of the cluster");
+        declare(parser, "add-scram", "S", "CREDENTIAL", "is refused, because the broker has no SASL");
+        declare(parser, "initial-controllers", "I", "LIST", "the first voters: ID@HOST:PORT:DIRECTORY_ID,...");
+        parser.acceptsAll(List.of("ignore-formatted", "g"), "skips directories that are formatted");
+        parser.acceptsAll(List.of("standalone", "s"), "makes this controller the only voter of a new cluster");
+        parser.acceptsAll(List.of("no-initial-controllers", "N"), "prepares a node that joins a cluster");
+    }
+
+    private static String required(Parsed arguments, String name, String letter) {
+        return arguments
+                .last(name)
+                .orElseThrow(() -> new Mistake("argument --" + name + "/-" + letter + " is required"));
+    }
+
+    private static BrokerConfig config(Parsed arguments) {
+        return BrokerConfig.load(Path.of(required(arguments, "config", "c")), Map.of());
     }
 
     private static TreeSet<Path> directories(BrokerConfig config) {
@@ -158,22 +187,18 @@ public final class StorageTool {
         return shown;
     }
 
-    private static void format(List<String> args, PrintStream out) {
-        var arguments = Arguments.parse(
-                args,
-                List.of(CONFIG, CLUSTER_ID, RELEASE, FEATURE, "--add-scram/-S", "--initial-controllers/-I"),
-                List.of("--ignore-formatted/-g", "--standalone/-s", "--no-initial-controllers/-N"));
-        var clusterId = arguments.required(CLUSTER_ID);
+    private static void format(Parsed arguments, PrintStream out) {
+        var clusterId = required(arguments, "cluster-id", "t");
         if (clusterId.isBlank()) {
             throw new Refusal("The cluster id must not be empty. `kafka-storage.sh random-uuid` prints a new one.");
         }
         var config = config(arguments);
         checkQuorumOptions(arguments, config);
         var features = features(arguments);
-        if (arguments.has("--add-scram")) {
+        if (arguments.has("add-scram")) {
             throw new Refusal("SCRAM credentials cannot be added, because this version does not support SASL.");
         }
-        var initial = arguments.last("--initial-controllers").map(StorageTool::initialControllers);
+        var initial = arguments.last("initial-controllers").map(StorageTool::initialControllers);
         var directoryIdOfMetadata =
                 initial.map(controllers -> directoryId(controllers, config)).orElse(null);
 
@@ -186,7 +211,7 @@ public final class StorageTool {
             var known = identity(dir);
             checkSame(dir, "cluster.id", clusterId, DirectoryIdentity.clusterId(known));
             checkSame(dir, "node.id", Integer.toString(config.nodeId()), DirectoryIdentity.nodeId(known));
-            if (!arguments.has("--ignore-formatted")) {
+            if (!arguments.has("ignore-formatted")) {
                 throw new Refusal(
                         "Log directory " + dir
                                 + " is already formatted. Use --ignore-formatted to ignore this directory and format the others.");
@@ -237,13 +262,12 @@ public final class StorageTool {
         }
     }
 
-    private static void checkQuorumOptions(Arguments arguments, BrokerConfig config) {
-        var standalone = arguments.has("--standalone");
-        var initial = arguments.has("--initial-controllers");
-        var none = arguments.has("--no-initial-controllers");
+    private static void checkQuorumOptions(Parsed arguments, BrokerConfig config) {
+        var standalone = arguments.has("standalone");
+        var initial = arguments.has("initial-controllers");
+        var none = arguments.has("no-initial-controllers");
         if ((standalone ? 1 : 0) + (initial ? 1 : 0) + (none ? 1 : 0) > 1) {
-            throw new Arguments.UsageException(
-                    "--standalone, --no-initial-controllers and --initial-controllers exclude each other");
+            throw new Mistake("--standalone, --no-initial-controllers and --initial-controllers exclude each other");
         }
         if (!config.quorumVoters().isEmpty()) {
             if (standalone || initial) {
@@ -291,8 +315,8 @@ public final class StorageTool {
     }
 
     /** Writes the file with the initial voters, unless this node is the only one. */
-    private static void writeVoters(Arguments arguments, BrokerConfig config, Map<QuorumVoter, Uuid> controllers) {
-        if (!config.isController() || !config.quorumVoters().isEmpty() || arguments.has("--standalone")) {
+    private static void writeVoters(Parsed arguments, BrokerConfig config, Map<QuorumVoter, Uuid> controllers) {
+        if (!config.isController() || !config.quorumVoters().isEmpty() || arguments.has("standalone")) {
             return;
         }
         try {
@@ -314,9 +338,9 @@ public final class StorageTool {
     }
 
     /** The levels with which a new cluster begins, by feature name. */
-    private static Map<String, Short> features(Arguments arguments) {
+    private static Map<String, Short> features(Parsed arguments) {
         var levels = release(arguments).levels();
-        for (var text : arguments.all("--feature")) {
+        for (var text : arguments.all("feature")) {
             var name = name(text);
             int level = level(text);
             if (name.equals("metadata.version")) {
@@ -342,13 +366,13 @@ public final class StorageTool {
     }
 
     /** The release that decides the levels of the features that no option names. */
-    private static Release release(Arguments arguments) {
-        var named = arguments.last("--release-version");
+    private static Release release(Parsed arguments) {
+        var named = arguments.last("release-version");
         if (named.isPresent()) {
             return Release.named(named.get()).orElseThrow(() -> new Refusal(Release.unknown(named.get())));
         }
         var release = Release.latest();
-        for (var text : arguments.all("--feature")) {
+        for (var text : arguments.all("feature")) {
             if (name(text).equals("metadata.version")) {
                 release = releaseOf(level(text));
             }
@@ -377,10 +401,8 @@ public final class StorageTool {
         }
     }
 
-    private static void versionMapping(List<String> args, PrintStream out) {
-        var text = Arguments.parse(args, List.of(RELEASE), List.of())
-                .last("--release-version")
-                .orElse(Release.latest().name());
+    private static void versionMapping(Parsed arguments, PrintStream out) {
+        var text = arguments.last("release-version").orElse(Release.latest().name());
         var release = Release.named(text).orElseThrow(() -> new Refusal(Release.unknown(text)));
         out.println("metadata.version=" + release.level() + " (" + text + ")");
         for (var feature : Release.FEATURES) {
@@ -388,10 +410,9 @@ public final class StorageTool {
         }
     }
 
-    private static void featureDependencies(List<String> args, PrintStream out) {
-        var arguments = Arguments.parse(args, List.of(FEATURE), List.of());
-        arguments.required(FEATURE);
-        for (var text : arguments.all("--feature")) {
+    private static void featureDependencies(Parsed arguments, PrintStream out) {
+        required(arguments, "feature", "f");
+        for (var text : arguments.all("feature")) {
             var level = level(text);
             var name = name(text);
             if (name.equals("metadata.version")) {

@@ -44,6 +44,15 @@ class StorageToolTest {
     }
 
     @Test
+    void optionsMayBeSpelledAsForKafka() throws IOException {
+        var config = config("controller.quorum.bootstrap.servers=localhost:9093");
+        // Operators write "-t=" because an id may begin with a dash.
+        var formatted = run("format", "-t", "first", "-t=-abc", "--rel=4.0", "-c" + config, "-gs");
+        assertTrue(formatted.text().contains("with metadata.version 4.0-IV3"), formatted::text);
+        assertTrue(run("info", "--conf", config).text().contains("cluster.id=-abc,"));
+    }
+
+    @Test
     void formatsInfoAndRefusesASecondTime() throws IOException {
         var config = config("controller.quorum.bootstrap.servers=localhost:9093");
         assertEquals(1, run("info", "-c", config).code());

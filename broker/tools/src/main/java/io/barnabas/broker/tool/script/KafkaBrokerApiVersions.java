@@ -1,12 +1,17 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse.ApiVersion;
 import joptsimple.OptionParser;
@@ -23,26 +28,36 @@ final class KafkaBrokerApiVersions implements Script {
 
     @Override
     public int run(ScriptCall call) throws IOException {
-        // Health checks call this script, so it must fail at once if there is no broker.
-        var client = call.connect(ClientSettings.read(call, call.value("command-config"), List.of()), 0);
-        for (var broker : client.brokers()) {
-            call.out()
-                    .print(broker.host() + ":" + broker.port() + " (id: " + broker.nodeId() + " rack: " + broker.rack()
-                            + " isFenced: false) -> (");
-            Map<Short, ApiVersion> supported = new HashMap<>();
-            client.versions(broker.nodeId()).apiKeys().forEach(api -> supported.put(api.apiKey(), api));
-            var keys = new TreeSet<>(supported.keySet());
-            Arrays.stream(ApiKey.values())
-                    .filter(api -> api.onBroker() && api.highestVersion() >= 0 && api.id() < FIRST_OWN_KEY)
-                    .forEach(api -> keys.add(api.id()));
-            String separator = "\n\t";
-            for (short key : keys) {
-                call.out().print(separator + describe(key, supported.get(key)));
-                separator = ",\n\t";
-            }
-            call.out().print("\n)\n");
-        }
+        var settings = ClientSettings.read(call, call.value("command-config"), List.of());
+        print(call.connectForHealthCheck(settings), call.out());
         return 0;
+    }
+
+    /** Prints the APIs of all brokers, or of all controllers. */
+    static void print(Client client, PrintStream out) {
+        var nodes =
+                client.describeCluster().brokers().stream().sorted(Comparator.comparingInt(node -> node.brokerId()));
+        for (var node : nodes.toList()) {
+            out.print(node.host() + ":" + node.port() + " (id: " + node.brokerId() + " rack: " + node.rack()
+                    + " isFenced: false) -> ");
+            try {
+                out.println(describe(client.versions(node.brokerId()).apiKeys()));
+            } catch (ApiException e) {
+                out.println("ERROR: " + e.getMessage());
+            }
+        }
+    }
+
+    private static String describe(List<ApiVersion> apis) {
+        Map<Short, ApiVersion> supported = new HashMap<>();
+        apis.forEach(api -> supported.put(api.apiKey(), api));
+        var keys = new TreeSet<>(supported.keySet());
+        Arrays.stream(ApiKey.values())
+                .filter(api -> api.onBroker() && api.highestVersion() >= 0 && api.id() < FIRST_OWN_KEY)
+                .forEach(api -> keys.add(api.id()));
+        return keys.stream()
+                .map(key -> describe(key, supported.get(key)))
+                .collect(Collectors.joining(",\n\t", "(\n\t", "\n)"));
     }
 
     private static String describe(short key, ApiVersion versions) {

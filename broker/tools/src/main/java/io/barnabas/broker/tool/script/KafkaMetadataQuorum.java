@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
@@ -15,7 +16,7 @@ import io.barnabas.protocol.message.DescribeQuorumResponse.PartitionData;
 import io.barnabas.protocol.message.DescribeQuorumResponse.ReplicaState;
 import joptsimple.OptionParser;
 
-/** {@code kafka-metadata-quorum.sh describe}: prints how the controllers are. */
+/** {@code kafka-metadata-quorum.sh}: describes the controllers, or changes which of them vote. */
 final class KafkaMetadataQuorum implements Script {
     private static final String[] TITLES = {
         "NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"
@@ -24,23 +25,45 @@ final class KafkaMetadataQuorum implements Script {
     @Override
     public void declare(OptionParser parser) {
         ScriptCall.declareServer(parser);
-        parser.accepts("bootstrap-controller", "is not supported").withRequiredArg();
-        parser.accepts("status", "prints a summary");
-        parser.accepts("replication", "prints a line for each node");
-        parser.accepts("human-readable", "prints how long ago something was, not when");
-        // Of the commands that are not supported.
-        parser.acceptsAll(List.of("controller-id", "i")).withRequiredArg();
-        parser.acceptsAll(List.of("controller-directory-id", "d")).withRequiredArg();
-        parser.accepts("dry-run");
+        ScriptCall.declareController(parser);
+    }
+
+    @Override
+    public List<Subcommand> commands() {
+        return List.of(
+                new Subcommand("describe", "describes the quorum", parser -> {
+                    parser.accepts("status", "prints a summary");
+                    parser.accepts("replication", "prints a line for each node");
+                    parser.accepts("human-readable", "prints how long ago something was, not when");
+                }),
+                new Subcommand(
+                        "add-controller",
+                        "makes a voter of the controller whose configuration is --command-config",
+                        parser -> parser.accepts("dry-run", "changes nothing")),
+                new Subcommand("remove-controller", "removes a controller from the voters", parser -> {
+                    parser.acceptsAll(List.of("controller-id", "i"), "its node.id")
+                            .withRequiredArg()
+                            .describedAs("N");
+                    parser.acceptsAll(
+                                    List.of("controller-directory-id", "d"), "the directory.id in its meta.properties")
+                            .withRequiredArg()
+                            .describedAs("ID");
+                    parser.accepts("unregister", "also removes its registration");
+                    parser.accepts("dry-run", "changes nothing");
+                }));
     }
 
     @Override
     public int run(ScriptCall call) throws IOException {
-        String command = call.command("describe", "add-controller", "remove-controller");
-        call.refuse("bootstrap-controller");
-        if (!command.equals("describe")) {
-            throw call.unsupported(command);
+        switch (call.command()) {
+            case "add-controller" -> VoterChanges.add(call);
+            case "remove-controller" -> VoterChanges.remove(call);
+            default -> describe(call);
         }
+        return 0;
+    }
+
+    private static void describe(ScriptCall call) throws IOException {
         if (call.has("status") == call.has("replication")) {
             throw new UsageException("One of --status or --replication must be specified with describe sub-command");
         }
@@ -61,7 +84,6 @@ final class KafkaMetadataQuorum implements Script {
         } else {
             replication(call, quorum);
         }
-        return 0;
     }
 
     private static ReplicaState leader(PartitionData quorum) {
@@ -82,7 +104,7 @@ final class KafkaMetadataQuorum implements Script {
                 last.equals(leader) ? 0 : isKnown ? leader.lastCaughtUpTimestamp() - last.lastCaughtUpTimestamp() : -1;
         Function<List<ReplicaState>, String> nodes = replicas ->
                 replicas.stream().map(replica -> node(replica, response)).collect(Collectors.joining(", ", "[", "]"));
-        line(call, "ClusterId", call.client().metadata(List.of(), false).clusterId());
+        line(call, "ClusterId", call.client().describeCluster().clusterId());
         line(call, "LeaderId", quorum.leaderId());
         line(call, "LeaderEpoch", quorum.leaderEpoch());
         line(call, "HighWatermark", quorum.highWatermark());

@@ -14,6 +14,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import joptsimple.OptionException;
 import joptsimple.OptionParser;
 
 /** {@code kafka-topics.sh}. */
@@ -89,7 +90,7 @@ final class KafkaTopics implements Script {
                 existing(call).forEach(topic -> admin.delete(topic.name()));
             }
             return 0;
-        } catch (ApiException | IllegalArgumentException e) {
+        } catch (ApiException | IllegalArgumentException | OptionException e) {
             call.out().println("Error while executing topic command : " + e.getMessage());
             return 1;
         }

@@ -1,13 +1,20 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
+import java.util.List;
 
+import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
 import joptsimple.OptionParser;
 
 /** A program that behaves like one of Apache Kafka's scripts. */
 interface Script {
-    /** Declares all options that Kafka's script has, also those that {@link #run} refuses. */
+    /** Declares the options that Kafka's script has; if it has commands, those that they share. */
     void declare(OptionParser parser);
+
+    /** The commands, such as "describe", of a script that has some. */
+    default List<Subcommand> commands() {
+        return List.of();
+    }
 
     /**
      * Does the work.

@@ -4,27 +4,43 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.broker.tool.terminal.Subcommands;
 import joptsimple.OptionParser;
 import joptsimple.OptionSet;
 
 /** The options of a script, and the client that it uses. */
 final class ScriptCall implements AutoCloseable {
     private static final String SERVER = "bootstrap-server";
+    private static final String CONTROLLER = "bootstrap-controller";
     private static final String CONFIG = "command-config";
     private static final int RETRY_MS = 60_000;
 
     private final String script;
     private final OptionSet options;
+    /** Null for a script without commands. */
+    private final Subcommands.Parsed command;
+
     private final Streams streams;
     private Client client;
     private Topics topics;
 
     ScriptCall(String script, OptionSet options, Streams streams) {
+        this(script, options, null, streams);
+    }
+
+    ScriptCall(String script, Subcommands.Parsed command, Streams streams) {
+        this(script, command.options(), command, streams);
+    }
+
+    private ScriptCall(String script, OptionSet options, Subcommands.Parsed command, Streams streams) {
+        this.command = command;
         this.script = script;
         this.options = options;
         this.streams = streams;
@@ -38,13 +54,30 @@ final class ScriptCall implements AutoCloseable {
                 .describedAs("FILE");
     }
 
+    static void declareController(OptionParser parser) {
+        parser.accepts(CONTROLLER, "the controllers to connect to instead of brokers")
+                .withRequiredArg()
+                .describedAs("HOST:PORT,...");
+    }
+
+    boolean hasControllers() {
+        return has(CONTROLLER);
+    }
+
+    /** The options in the order of the command line, with repeats. */
+    List<String> inOrder() {
+        return options.specs().stream().map(spec -> spec.options().get(0)).toList();
+    }
+
     boolean has(String option) {
         return options.has(option);
     }
 
     /** The value of an option, or its default. */
     Optional<String> value(String option) {
-        return Optional.ofNullable(options.valueOf(option)).map(String::valueOf);
+        return command != null
+                ? command.last(option)
+                : Optional.ofNullable(options.valueOf(option)).map(String::valueOf);
     }
 
     List<String> values(String option) {
@@ -69,13 +102,9 @@ final class ScriptCall implements AutoCloseable {
         return streams;
     }
 
-    /** The command among the arguments, such as "describe". Kafka's scripts that have commands demand exactly one. */
-    String command(String... commands) {
-        var words = options.nonOptionArguments();
-        if (words.size() != 1 || !List.of(commands).contains(words.get(0))) {
-            throw new UsageException("One of these commands is needed: " + String.join(", ", commands));
-        }
-        return (String) words.get(0);
+    /** The command of a script that has commands. */
+    String command() {
+        return command.command();
     }
 
     /** Requires these options. */
@@ -133,26 +162,41 @@ final class ScriptCall implements AutoCloseable {
         return client == null ? connect(ClientSettings.read(this, value(CONFIG), List.of())) : client;
     }
 
-    /** Like Kafka's programs, waits a minute for a broker that is still starting. */
+    /** Like Kafka's programs, waits for a broker that is still starting. */
     Client connect(ClientSettings settings) {
-        return connect(settings, RETRY_MS);
+        return connect(addresses -> settings.adminClient(addresses, script));
+    }
+
+    /** Health checks must hear at once that there is no broker. */
+    Client connectForHealthCheck(ClientSettings settings) {
+        return connect(settings, 0);
     }
 
     Client connect(ClientSettings settings, int connectMs) {
+        return connect(
+                addresses -> new Client(addresses, settings.get("client.id").orElse(script), connectMs, RETRY_MS));
+    }
+
+    private Client connect(Function<List<HostPort>, Client> creator) {
         if (client == null) {
-            require(SERVER);
-            try {
-                client = new Client(
-                        Addresses.parse(value(SERVER).orElseThrow(), 0),
-                        settings.get("client.id").orElse(script),
-                        connectMs,
-                        RETRY_MS);
-                client.onLongWait(streams.err()::println);
-            } catch (IllegalArgumentException e) {
-                throw new UsageException(e.getMessage());
+            client = creator.apply(addresses());
+            client.onLongWait(streams.err()::println);
+            if (hasControllers()) {
+                client.useControllers();
             }
         }
         return client;
+    }
+
+    private List<HostPort> addresses() {
+        exclude(SERVER, CONTROLLER);
+        String option = hasControllers() ? CONTROLLER : SERVER;
+        require(option);
+        try {
+            return Addresses.parse(value(option).orElseThrow(), 0);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(e.getMessage());
+        }
     }
 
     /** To be called after {@link #client}. */

@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.barnabas.broker.tool.terminal.Help;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.broker.tool.terminal.Subcommands;
 import io.barnabas.protocol.ApiException;
 import joptsimple.OptionException;
 import joptsimple.OptionParser;
@@ -12,6 +13,9 @@ import joptsimple.OptionParser;
 /** Runs the programs that have the names of Apache Kafka's scripts. */
 public final class Scripts {
     private static final String HELP = "help";
+    private static final String VERSION = "version";
+    /** The release of Apache Kafka whose scripts these behave like. */
+    private static final String KAFKA_VERSION = "4.4.0";
 
     private Scripts() {}
 
@@ -39,17 +43,10 @@ public final class Scripts {
     public static int run(String name, List<String> arguments, Streams raw) {
         var streams = raw.escaping(name.equals("kafka-console-consumer"));
         var script = named(name);
-        var parser = new OptionParser();
-        script.declare(parser);
-        parser.accepts(HELP, "shows this help");
-        String problem;
-        try (var call = new ScriptCall(name, parser.parse(arguments.toArray(String[]::new)), streams)) {
-            if (!call.has(HELP) && !arguments.isEmpty()) {
-                return script.run(call);
-            }
-            problem = name + ".sh has these options:";
-        } catch (UsageException | OptionException e) {
-            problem = e.getMessage();
+        try {
+            return script.commands().isEmpty()
+                    ? runWithOptions(name, script, arguments, streams)
+                    : runWithCommand(name, script, arguments, streams);
         } catch (ApiException | IOException | UnsupportedOperationException e) {
             streams.out().flush();
             streams.err().println(e.getMessage());
@@ -57,8 +54,45 @@ public final class Scripts {
         } finally {
             streams.out().flush();
         }
+    }
+
+    /** As in Kafka, the help of these scripts goes to the standard error and ends with 1. */
+    private static int runWithOptions(String name, Script script, List<String> arguments, Streams streams)
+            throws IOException {
+        var parser = new OptionParser();
+        script.declare(parser);
+        parser.accepts(HELP, "shows this help");
+        parser.accepts(VERSION, "prints the version of Apache Kafka that this script behaves like");
+        String problem = name + ".sh has these options:";
+        try (var call = new ScriptCall(name, parser.parse(arguments.toArray(String[]::new)), streams)) {
+            if (call.has(VERSION) && !call.has(HELP)) {
+                streams.out().println(KAFKA_VERSION);
+                return 0;
+            }
+            if (!call.has(HELP) && !arguments.isEmpty()) {
+                return script.run(call);
+            }
+        } catch (UsageException | OptionException e) {
+            problem = e.getMessage();
+        }
+        streams.out().flush();
         streams.err().println(problem);
         Help.print(parser, streams.err());
         return 1;
+    }
+
+    private static int runWithCommand(String name, Script script, List<String> arguments, Streams streams)
+            throws IOException {
+        var commands = new Subcommands(name, script::declare, script.commands());
+        if (Subcommands.asksForHelp(arguments)) {
+            commands.printHelp(streams.out());
+            return 0;
+        }
+        try (var call = new ScriptCall(name, commands.parse(arguments), streams)) {
+            return script.run(call);
+        } catch (UsageException | Subcommands.Mistake e) {
+            commands.printMistake(e.getMessage(), streams.err());
+            return 1;
+        }
     }
 }
