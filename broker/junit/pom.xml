@@ -15,13 +15,18 @@
   <name>Barnabas for JUnit</name>
   <description>A broker in the JVM of a test</description>
 
+  <properties>
+    <!-- The content of the jar. Not target/classes, where tests would find the libraries of an earlier build. -->
+    <jar.directory>${project.build.directory}/jar</jar.directory>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.barnabas</groupId>
       <artifactId>broker</artifactId>
       <exclusions>
         <exclusion>
-          <!-- The project under test chooses its own logging backend. -->
+          <!-- LogProvider hands the broker's log to the project under test. -->
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-jdk14</artifactId>
         </exclusion>
@@ -53,4 +58,104 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>classes-and-licences</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${jar.directory}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.build.outputDirectory}</directory>
+                </resource>
+                <resource>
+                  <directory>../..</directory>
+                  <targetPath>META-INF</targetPath>
+                  <includes>
+                    <include>LICENSE</include>
+                    <include>NOTICE</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>../tools/src/main/assembly/licenses</directory>
+                  <targetPath>META-INF/licenses</targetPath>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The jar contains the jars of the broker, and their list. BrokerLoader reads them. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <stripVersion>true</stripVersion>
+              <!-- The names have no version, and another version may be an older file. -->
+              <overWriteReleases>true</overWriteReleases>
+              <overWriteSnapshots>true</overWriteSnapshots>
+              <outputDirectory>${jar.directory}/META-INF/barnabas/libs</outputDirectory>
+              <outputFile>${jar.directory}/META-INF/barnabas/class-path</outputFile>
+              <prefix>META-INF/barnabas/libs</prefix>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>:</pathSeparator>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <classesDirectory>${jar.directory}</classesDirectory>
+          <archive>
+            <addMavenDescriptor>false</addMavenDescriptor>
+            <recompressAddedZips>false</recompressAddedZips>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- The installed POM has no parent, no dependencies and no repositories. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <pomElements>
+                <name>resolve</name>
+                <description>resolve</description>
+                <dependencies>remove</dependencies>
+                <repositories>remove</repositories>
+                <profiles>remove</profiles>
+              </pomElements>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -18,6 +18,7 @@ import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.UnenforcedSecurity;
+import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
 import io.barnabas.broker.controlplane.publisher.HeapWarnings;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
@@ -246,6 +247,11 @@ public final class Broker implements AutoCloseable {
     /** The port that a listener is bound to. */
     public int port(String listenerName) {
         return ports.get(listenerName);
+    }
+
+    /** The metadata that this node shows to clients. Precondition: the node is a broker. */
+    public Cluster cluster() {
+        return server.cluster();
     }
 
     /** Returns once the broker has been closed. */

@@ -2,107 +2,140 @@ package io.barnabas.junit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
-import io.barnabas.broker.Broker;
-import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.protocol.NativeLibraries;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.barnabas.junit.bridge.Nodes;
 
 /**
- * A broker in this JVM, on a free port of the loopback address, with its data in a temporary folder. {@link #close}
- * ends its threads and deletes the folder. It never ends the process, and it installs no signal handlers or log
- * handlers.
+ * One or more brokers in this JVM, on free ports of the loopback address, with their data in a temporary folder.
+ * {@link #close} ends their threads and deletes the folder. They never end the process, and install no signal handlers
+ * or log handlers. Any thread may call the methods.
  */
 public final class Barnabas implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Barnabas.class);
+    private static final int MAX_NODES = 9;
 
     private final Path folder;
-    private final Broker broker;
+    private final Nodes nodes;
 
-    private Barnabas(Map<String, String> config) throws IOException {
-        QuietLogs.start();
-        NativeLibraries.findPlace(List.of());
-        folder = Files.createTempDirectory("barnabas-");
+    private Barnabas(int count, Map<String, String> config) throws IOException {
+        ProjectLog.quieten();
+        folder = Files.createTempDirectory("barnabas-" + ProcessHandle.current().pid() + "-");
         try {
-            broker = Broker.start(BrokerConfig.of(completed(config)), this::giveUp);
-        } catch (RuntimeException | Error e) {
-            delete(folder);
+            nodes = BrokerLoader.starter().start(folder, count, config, ProjectLog::named);
+        } catch (IOException | RuntimeException | Error e) {
+            deleteFolder();
             throw e;
         }
     }
 
-    /** Returns once clients are served. */
+    /** Starts one broker. Returns once clients are served. */
     public static Barnabas start() {
         return start(Map.of());
     }
 
     /**
-     * Returns once clients are served.
+     * Starts one broker. Returns once clients are served.
      *
      * @param config keys of a Kafka server.properties
      */
     public static Barnabas start(Map<String, String> config) {
+        return start(1, config);
+    }
+
+    /** Starts a cluster of 1 to 9 brokers. Returns once all of them serve clients. */
+    public static Barnabas start(int nodes) {
+        return start(nodes, Map.of());
+    }
+
+    /**
+     * Starts a cluster of 1 to 9 brokers. Returns once all of them serve clients.
+     *
+     * @param config keys of a Kafka server.properties, for all nodes
+     */
+    public static Barnabas start(int nodes, Map<String, String> config) {
+        if (nodes < 1 || nodes > MAX_NODES) {
+            throw new IllegalArgumentException("A cluster has 1 to " + MAX_NODES + " nodes, not " + nodes + ".");
+        }
         try {
-            return new Barnabas(config);
+            return new Barnabas(nodes, config);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Map<String, String> completed(Map<String, String> config) {
-        var all = new LinkedHashMap<String, String>();
-        all.put("process.roles", "broker,controller");
-        all.put("node.id", "1");
-        all.put("controller.quorum.voters", "1@127.0.0.1:0");
-        all.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
-        all.put("controller.listener.names", "CONTROLLER");
-        all.put("admin.listeners", "");
-        all.put("log.dirs", folder.toString());
-        // A single node can hold only one replica. Groups and transactions in tests need only one coordinator, and
-        // groups
-        // no delay before the first rebalance.
-        all.put("offsets.topic.replication.factor", "1");
-        all.put("offsets.topic.num.partitions", "1");
-        all.put("transaction.state.log.replication.factor", "1");
-        all.put("transaction.state.log.min.isr", "1");
-        all.put("transaction.state.log.num.partitions", "1");
-        all.put("group.initial.rebalance.delay.ms", "0");
-        all.putAll(config);
-        return all;
+    /** The {@code bootstrap.servers} for clients: the addresses of all nodes, stopped ones too. */
+    public String bootstrapServers() {
+        return nodes().stream().map(this::address).collect(Collectors.joining(","));
     }
 
-    /** The {@code bootstrap.servers} for clients. */
-    public String bootstrapServers() {
-        return "127.0.0.1:" + broker.port("PLAINTEXT");
+    /** The ids of all nodes, in ascending order. They begin at 1. */
+    public List<Integer> nodes() {
+        return nodes.ids();
+    }
+
+    /** The ids of the nodes that are not stopped, in ascending order. */
+    public List<Integer> runningNodes() {
+        return nodes.running();
     }
 
     /**
-     * Closes the broker after a fatal error. It uses a new thread, because {@link Broker#close} waits for the broker's
-     * thread that calls this method.
+     * The {@code host:port} of one node. It never changes.
+     *
+     * @throws IllegalArgumentException if there is no such node
      */
-    private void giveUp() {
-        LOG.error("The broker of this test cannot go on, see above: it is closed, and clients cannot connect any more");
-        new Thread(broker::close, "barnabas-gives-up").start();
+    public String address(int node) {
+        return nodes.address(node);
+    }
+
+    /**
+     * The id of the node that leads a partition.
+     *
+     * @throws IllegalArgumentException if there is no such partition
+     * @throws IllegalStateException if it has no leader
+     */
+    public int leader(String topic, int partition) {
+        return nodes.leader(Objects.requireNonNull(topic, "topic"), partition);
+    }
+
+    /**
+     * Shuts a node down, as SIGTERM does. Returns when the running nodes tell clients that it is gone, and who leads its
+     * partitions now. Does nothing to a node that is stopped.
+     *
+     * @throws IllegalArgumentException if there is no such node
+     */
+    public void stop(int node) {
+        nodes.stop(node);
+    }
+
+    /**
+     * Starts a node again, with its data and address. If it is running, it is stopped first. Returns when the running
+     * nodes tell clients that it is in sync, for each of its partitions that has a leader.
+     *
+     * @throws IllegalArgumentException if there is no such node
+     */
+    public void restart(int node) {
+        nodes.restart(node);
+    }
+
+    /** Does what {@link #restart} does, for all nodes that are stopped. */
+    public void restartStoppedNodes() {
+        nodes.restartStopped();
     }
 
     @Override
     public void close() {
-        broker.close();
+        nodes.close();
         deleteFolder();
     }
 
     void deleteFolder() {
-        delete(folder);
-    }
-
-    private static void delete(Path folder) {
         if (!Files.exists(folder)) {
             return;
         }
@@ -111,7 +144,8 @@ public final class Barnabas implements AutoCloseable {
                 Files.delete(path);
             }
         } catch (IOException e) {
-            LOG.warn("The folder {} of a test's broker could not be deleted", folder, e);
+            ProjectLog.named(Barnabas.class.getName())
+                    .write(Level.WARNING, "The folder " + folder + " of a test's broker could not be deleted", e);
         }
     }
 }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Starts a {@link Barnabas} before the tests of a class and closes it after them. A shared one is closed after the
@@ -28,16 +28,18 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
     private static final Namespace NAMESPACE = Namespace.create(BarnabasExtension.class);
 
     private final boolean shared;
+    private final int nodes;
     private final Map<String, String> config;
     private volatile Barnabas running;
 
     /** For {@link WithBarnabas}. */
     public BarnabasExtension() {
-        this(false, Map.of());
+        this(false, 1, Map.of());
     }
 
-    private BarnabasExtension(boolean shared, Map<String, String> config) {
+    private BarnabasExtension(boolean shared, int nodes, Map<String, String> config) {
         this.shared = shared;
+        this.nodes = nodes;
         this.config = config;
     }
 
@@ -48,22 +50,28 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
 
     /** One broker for all test classes of this JVM that ask for a shared one with the same configuration. */
     public static BarnabasExtension shared() {
-        return new BarnabasExtension(true, Map.of());
+        return new BarnabasExtension(true, 1, Map.of());
     }
 
     /** Returns a copy of this extension with one more key of a Kafka server.properties. */
     public BarnabasExtension with(String key, String value) {
         var more = new TreeMap<>(config);
         more.put(key, value);
-        return new BarnabasExtension(shared, more);
+        return new BarnabasExtension(shared, nodes, more);
+    }
+
+    /** Returns a copy of this extension that starts so many brokers, from 1 to 9. */
+    public BarnabasExtension nodes(int count) {
+        return new BarnabasExtension(shared, count, config);
     }
 
     /** The {@code bootstrap.servers} for clients. */
     public String bootstrapServers() {
-        return broker().bootstrapServers();
+        return cluster().bootstrapServers();
     }
 
-    private Barnabas broker() {
+    /** The running cluster, to stop and restart its nodes. */
+    public Barnabas cluster() {
         if (running == null) {
             throw new IllegalStateException(
                     "The broker starts before the first test of a class: the field with this extension must be"
@@ -74,9 +82,9 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        var wanted = Optional.ofNullable(context.getRequiredTestClass().getAnnotation(WithBarnabas.class));
+        var wanted = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), WithBarnabas.class);
         if (running != null && isNested(context)) {
-            if (wanted.isPresent()) {
+            if (context.getRequiredTestClass().isAnnotationPresent(WithBarnabas.class)) {
                 throw new ExtensionConfigurationException(context.getRequiredTestClass()
                         + " is nested in a class that has a broker, and uses that one: remove its @WithBarnabas.");
             }
@@ -85,7 +93,10 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         boolean isShared = wanted.map(WithBarnabas::shared).orElse(shared);
         var keys = wanted.map(annotation -> parse(annotation.value())).orElse(config);
         var store = (isShared ? context.getRoot() : context).getStore(NAMESPACE);
-        running = store.getOrComputeIfAbsent(isShared ? keys : this, key -> new Running(keys), Running.class).broker;
+        var setup = new Setup(wanted.map(WithBarnabas::nodes).orElse(nodes), keys);
+        var cluster = store.getOrComputeIfAbsent(isShared ? setup : this, key -> new Running(setup), Running.class);
+        context.getStore(NAMESPACE).getOrComputeIfAbsent(cluster, key -> cluster.use());
+        running = cluster.barnabas;
     }
 
     private static boolean isNested(ExtensionContext context) {
@@ -111,24 +122,45 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
 
     @Override
     public Barnabas resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return broker();
+        return cluster();
     }
+
+    private record Setup(int nodes, Map<String, String> config) {}
 
     /**
      * JUnit closes this object together with the context that stores it. JUnit before 5.13 closes only a
      * CloseableResource; newer versions close an AutoCloseable.
      */
     @SuppressWarnings("deprecation")
-    private static final class Running implements ExtensionContext.Store.CloseableResource, AutoCloseable {
-        final Barnabas broker;
+    private interface Resource extends ExtensionContext.Store.CloseableResource, AutoCloseable {
+        @Override
+        void close();
+    }
 
-        Running(Map<String, String> config) {
-            broker = Barnabas.start(config);
+    private static final class Running implements Resource {
+        final Barnabas barnabas;
+        private int classes;
+
+        Running(Setup setup) {
+            barnabas = Barnabas.start(setup.nodes(), setup.config());
+        }
+
+        /** Restarts the nodes that earlier classes have stopped, unless another class is still running. */
+        synchronized Resource use() {
+            if (classes == 0) {
+                barnabas.restartStoppedNodes();
+            }
+            classes++;
+            return this::release;
+        }
+
+        private synchronized void release() {
+            classes--;
         }
 
         @Override
         public void close() {
-            broker.close();
+            barnabas.close();
         }
     }
 }

@@ -19,4 +19,7 @@ public @interface WithBarnabas {
 
     /** One broker for all classes of the test run that ask for a shared one with the same configuration. */
     boolean shared() default false;
+
+    /** The number of brokers, from 1 to 9. */
+    int nodes() default 1;
 }

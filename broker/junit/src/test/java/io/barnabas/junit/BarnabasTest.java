@@ -17,6 +17,8 @@ import ch.qos.logback.core.read.ListAppender;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,7 +34,9 @@ class BarnabasTest {
     private static Set<Path> folders() throws IOException {
         try (var found = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
             var folders = new HashSet<Path>();
-            found.filter(path -> path.getFileName().toString().startsWith("barnabas-"))
+            found.filter(path -> path.getFileName()
+                            .toString()
+                            .startsWith("barnabas-" + ProcessHandle.current().pid() + "-"))
                     .forEach(folders::add);
             return folders;
         }
@@ -97,13 +101,14 @@ class BarnabasTest {
         }
     }
 
-    @Test
-    void aHealthyBrokerLogsNothingAndIgnoresFailuresOfOtherThreads() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aHealthyBrokerLogsNothingAndIgnoresFailuresOfOtherThreads(int nodes) {
         var root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         var lines = new ListAppender<ILoggingEvent>();
         lines.start();
         root.addAppender(lines);
-        try (var broker = Barnabas.start()) {
+        try (var broker = Barnabas.start(nodes)) {
             assertNull(Thread.getDefaultUncaughtExceptionHandler());
         } finally {
             root.detachAppender(lines);

@@ -1,0 +1,17 @@
+package example;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.kafka.annotation.KafkaListener;
+
+@SpringBootApplication(proxyBeanMethods = false)
+class Shop {
+    final BlockingQueue<String> orders = new LinkedBlockingQueue<>();
+
+    @KafkaListener(topics = "orders", groupId = "shop", properties = "auto.offset.reset=earliest")
+    void take(String order) {
+        orders.add(order);
+    }
+}

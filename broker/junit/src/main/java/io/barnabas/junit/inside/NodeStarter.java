@@ -1,0 +1,35 @@
+package io.barnabas.junit.inside;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+import io.barnabas.junit.bridge.Log;
+import io.barnabas.junit.bridge.Nodes;
+import io.barnabas.protocol.NativeLibraries;
+import org.slf4j.LoggerFactory;
+
+/** Prepares the broker's libraries, and starts a cluster. */
+public final class NodeStarter implements Nodes.Starter {
+    @Override
+    public Nodes start(Path folder, int count, Map<String, String> config, Function<String, Log> logs)
+            throws IOException {
+        prepare(logs);
+        var ports = new ReservedPorts();
+        try {
+            return RunningNodes.start(Layout.of(folder, count, config, ports), ports);
+        } catch (IOException | RuntimeException | Error e) {
+            ports.close();
+            throw e;
+        }
+    }
+
+    private static synchronized void prepare(Function<String, Log> logs) {
+        LogProvider.writeTo(logs);
+        // SLF4J prints a warning if several threads create the first logger at the same time.
+        LoggerFactory.getILoggerFactory();
+        NativeLibraries.findPlace(List.of());
+    }
+}

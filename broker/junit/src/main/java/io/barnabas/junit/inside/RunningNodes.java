@@ -1,0 +1,140 @@
+package io.barnabas.junit.inside;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+import io.barnabas.junit.bridge.Nodes;
+import io.barnabas.metadata.image.PartitionImage;
+
+/** Starts and stops the nodes of a cluster, one change at a time. */
+final class RunningNodes implements Nodes {
+    private final List<Node> controllers;
+    private final List<Node> brokers;
+    private final ReservedPorts ports;
+    private final Views views;
+    private boolean closed;
+
+    private RunningNodes(Layout layout, ReservedPorts ports) {
+        controllers = layout.controllers();
+        brokers = layout.brokers();
+        this.ports = ports;
+        views = new Views(brokers);
+    }
+
+    static Nodes start(Layout layout, ReservedPorts ports) {
+        var nodes = new RunningNodes(layout, ports);
+        try {
+            inParallel(nodes.controllers, Node::start);
+            nodes.restartStopped();
+            return nodes;
+        } catch (RuntimeException | Error e) {
+            nodes.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public List<Integer> ids() {
+        return brokers.stream().map(Node::id).toList();
+    }
+
+    @Override
+    public List<Integer> running() {
+        return brokers.stream().filter(Node::isRunning).map(Node::id).toList();
+    }
+
+    @Override
+    public String address(int id) {
+        return node(id).address();
+    }
+
+    @Override
+    public synchronized int leader(String topic, int partition) {
+        refuseIfClosed();
+        var found = views.agreed().topics().byName(topic);
+        if (found == null) {
+            throw new IllegalArgumentException(
+                    "There is no topic " + topic + ". Create it, or send a record to it, and wait for the result.");
+        }
+        if (partition < 0 || partition >= found.partitionCount()) {
+            throw new IllegalArgumentException("The topic " + topic + " has no partition " + partition
+                    + ". Its last one is " + (found.partitionCount() - 1) + ".");
+        }
+        var state = found.partition(partition);
+        if (state.leader() == PartitionImage.NO_LEADER) {
+            throw new IllegalStateException(topic + "-" + partition + " has no leader. Its replicas are on the nodes "
+                    + state.replicas() + ", and the running nodes are " + running() + ".");
+        }
+        return state.leader();
+    }
+
+    @Override
+    public synchronized void stop(int id) {
+        refuseIfClosed();
+        inParallel(List.of(node(id)), Node::stop);
+        views.awaitGone(id);
+    }
+
+    @Override
+    public synchronized void restart(int id) {
+        stop(id);
+        startAll(List.of(node(id)));
+    }
+
+    @Override
+    public synchronized void restartStopped() {
+        refuseIfClosed();
+        startAll(brokers.stream().filter(node -> !node.isRunning()).toList());
+    }
+
+    private void startAll(List<Node> nodes) {
+        inParallel(nodes, Node::start);
+        nodes.forEach(node -> views.awaitInSync(node.id()));
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        inParallel(brokers, Node::stop);
+        inParallel(controllers, Node::stop);
+        ports.close();
+    }
+
+    private Node node(int id) {
+        return brokers.stream()
+                .filter(node -> node.id() == id)
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("There is no node " + id + ". The nodes are " + ids() + "."));
+    }
+
+    private void refuseIfClosed() {
+        if (closed) {
+            throw new IllegalStateException("This cluster is closed. To stop a node for a while, use stop(node).");
+        }
+    }
+
+    /**
+     * Waits for all nodes, and throws the failure of one. The work has threads of its own: the libraries look for their
+     * services in the context class loader, and an interrupt of the test would close the node's files.
+     */
+    private static void inParallel(List<Node> nodes, Consumer<Node> action) {
+        var all = nodes.stream()
+                .map(node -> CompletableFuture.runAsync(() -> action.accept(node), task -> {
+                    var thread = new Thread(null, task, "barnabas-node-" + node.id(), 0, false);
+                    thread.setContextClassLoader(RunningNodes.class.getClassLoader());
+                    thread.start();
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(all).join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+}
