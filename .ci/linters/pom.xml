@@ -8,7 +8,7 @@
   <artifactId>linters</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
-  <description>Gets Error Prone for .ci/lint</description>
+  <description>Gets Error Prone for .ci/lint-java</description>
 
   <dependencies>
     <dependency>

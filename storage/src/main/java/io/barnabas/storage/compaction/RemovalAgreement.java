@@ -15,6 +15,8 @@ public final class RemovalAgreement {
     private long awaitedOffset;
 
     /**
+     * Returns how far every replica may remove markers and tombstones now.
+     *
      * @param replicas the progress of all replicas. The leader's must be the oldest: it must have been read before the
      *     leader looked up who its followers are, and asked them. A follower that is added later, or loses its disk, then
      *     copies only what was compacted already

@@ -94,7 +94,7 @@ class FormatFeaturesTest {
                 .setMetadataLogDirectory(data)
                 .addDirectory(data);
         for (var feature : features) {
-            formatter.setFeatureLevel(feature.split("=")[0], Short.valueOf(feature.split("=")[1]));
+            formatter.setFeatureLevel(feature.split("=", 2)[0], Short.valueOf(feature.split("=", 2)[1]));
         }
         formatter.run();
         var levels = new TreeMap<String, Short>();
