@@ -74,7 +74,15 @@
 
     <surefire.version>3.5.4</surefire.version>
     <!-- JVM options of the tests. Profiles add more. -->
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=4</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC</test.jvm.args>
+    <!-- Most tests end before the second compiler pays off, and it would take a core from the other fork. -->
+    <test.jvm.tier>1</test.jvm.tier>
+    <!-- JVMs that run test classes side by side. FreePorts has ranges for two. -->
+    <test.forks>2</test.forks>
+    <!-- For each test method and lifecycle method without a @Timeout of its own. -->
+    <test.timeout>5m</test.timeout>
+    <!-- Ends a JVM whose test ignores the interrupt at its timeout. -->
+    <test.fork.timeout.seconds>1800</test.fork.timeout.seconds>
     <!-- JUnit tags, see docs/CONTRIBUTING.md. -->
     <test.groups/>
     <test.groups.excluded>slow,long</test.groups.excluded>
@@ -361,7 +369,13 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <test.fork>${surefire.forkNumber}</test.fork>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Simulation.java</include>
@@ -376,7 +390,13 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <test.fork>${surefire.forkNumber}</test.fork>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -508,6 +528,11 @@
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
+        <!-- Some of them stop every broker on the machine, or need both cores. -->
+        <test.forks>1</test.forks>
+        <test.jvm.tier>4</test.jvm.tier>
+        <test.timeout>15m</test.timeout>
+        <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
         <test.groups.excluded>long</test.groups.excluded>
       </properties>
     </profile>
@@ -521,6 +546,10 @@
       </activation>
       <properties>
         <test.groups.excluded>long</test.groups.excluded>
+        <test.forks>1</test.forks>
+        <test.jvm.tier>4</test.jvm.tier>
+        <test.timeout>15m</test.timeout>
+        <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
       </properties>
     </profile>
     <profile>
@@ -528,6 +557,10 @@
       <id>long</id>
       <properties>
         <test.groups.excluded/>
+        <test.forks>1</test.forks>
+        <test.jvm.tier>4</test.jvm.tier>
+        <test.timeout>6h</test.timeout>
+        <test.fork.timeout.seconds>86400</test.fork.timeout.seconds>
       </properties>
     </profile>
     <profile>
@@ -536,6 +569,10 @@
       <modules>
         <module>compat-tests/containers</module>
       </modules>
+      <properties>
+        <test.forks>1</test.forks>
+        <test.timeout>15m</test.timeout>
+      </properties>
     </profile>
     <profile>
       <!-- What needs Chromium; .ci/with-chromium brings it. -->
@@ -543,6 +580,10 @@
       <modules>
         <module>compat-tests/browser</module>
       </modules>
+      <properties>
+        <test.forks>1</test.forks>
+        <test.timeout>15m</test.timeout>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -32,6 +32,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Kafka's own consumer with {@code group.protocol=consumer} (KIP-848), and the admin client. */
+@Tag("slow")
 class ConsumerProtocolIT {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final long DEADLINE_MS = 40_000;

@@ -43,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Nodes join a running cluster. */
 @Timeout(120)
+@Tag("slow")
 class GrowingClusterIT {
     private static final long DEADLINE_S = 30;
 
@@ -195,7 +196,6 @@ class GrowingClusterIT {
     }
 
     @Test
-    @Tag("slow")
     void aClusterGrowsFromOneNodeToThreeAndSurvivesTheLossOfTheFirst() throws Exception {
         var ports = FreePorts.take(3);
         var clusterId = Uuid.random().toString();
@@ -243,7 +243,6 @@ class GrowingClusterIT {
      * leader, because it stops last and has the longer log.
      */
     @Test
-    @Tag("slow")
     void aGrownClusterStartsAgainAfterAllNodesHaveStopped() throws Exception {
         var ports = FreePorts.take(2);
         var clusterId = Uuid.random().toString();

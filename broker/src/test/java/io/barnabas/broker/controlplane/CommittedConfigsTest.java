@@ -16,6 +16,7 @@ import io.barnabas.broker.controlplane.publisher.TopicSettings;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.metadata.ConfigRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * Checks that no config value in the metadata log can stop a broker, and that the broker refuses the values that it
  * would have to ignore, both in requests and in its file.
  */
+@Tag("slow")
 class CommittedConfigsTest {
     private static final Map<String, String> FILE = Map.of(
             "process.roles", "broker,controller",

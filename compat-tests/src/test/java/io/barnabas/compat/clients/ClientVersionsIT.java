@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +16,20 @@ import io.barnabas.compat.cluster.ChildBroker;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs {@link ClientTour} with several versions of Apache Kafka's clients, each in its own JVM. It must print the same
  * for Kafka and for Barnabas. Maven copies the older clients to {@code target/clients}.
  */
+@Tag("slow")
 class ClientVersionsIT {
     private static final int DEADLINE_SECONDS = 120;
 
@@ -55,7 +60,7 @@ class ClientVersionsIT {
         assertEquals(4, clients.size(), clients::toString);
         return clients.stream().map(client -> {
             String name = client.getFileName().toString();
-            return DynamicTest.dynamicTest(name, () -> {
+            return limited(name, () -> {
                 var printed = brokers.both(broker -> run(client, ClientTour.class, broker, nameOf(client)));
                 assertEquals(printed.get(0), printed.get(1));
                 assertTrue(printed.get(1).startsWith("client: " + name + "\n"), printed.get(1));
@@ -67,7 +72,7 @@ class ClientVersionsIT {
     @TestFactory
     Stream<DynamicTest> aTransactionIsCommittedByAnotherProcess() {
         return Stream.of(OtherClient.jar("3.9.2"), OtherClient.current())
-                .map(client -> DynamicTest.dynamicTest(client.getFileName().toString(), () -> {
+                .map(client -> limited(client.getFileName().toString(), () -> {
                     var printed = brokers.both(broker -> {
                         var identity = run(client, TwoPhaseCommit.class, broker, "txn-" + nameOf(client));
                         return run(
@@ -117,5 +122,10 @@ class ClientVersionsIT {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** JUnit's default timeout does not apply to dynamic tests. */
+    private static DynamicTest limited(String name, Executable test) {
+        return DynamicTest.dynamicTest(name, () -> assertTimeoutPreemptively(Duration.ofMinutes(5), test));
     }
 }

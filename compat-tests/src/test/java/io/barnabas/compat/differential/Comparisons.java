@@ -1,6 +1,7 @@
 package io.barnabas.compat.differential;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +15,10 @@ import java.util.stream.Stream;
 import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.SetUp;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.function.Executable;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 /** Turns scenarios into tests, and runs the brokers that they need. */
 final class Comparisons {
@@ -55,7 +58,7 @@ final class Comparisons {
                 .filter(scenario -> WANTED.matcher(scenario.name()).find())
                 .toList();
         return IntStream.range(0, wanted.size())
-                .mapToObj(i -> DynamicTest.dynamicTest(wanted.get(i).name(), () -> {
+                .mapToObj(i -> limited(wanted.get(i).name(), () -> {
                     var lines = pair(wanted.subList(i, wanted.size()))
                             .both(broker -> wanted.get(i).transcriptOn(broker).lines());
                     assertEquals("", Transcript.difference(lines.get(0), lines.get(1)));
@@ -87,5 +90,10 @@ final class Comparisons {
     /** If the brokers did not start, the tests that needed them have failed already. */
     private static void close(CompletableFuture<BrokerPair> pair) {
         pair.thenAccept(BrokerPair::close).exceptionally(failure -> null).join();
+    }
+
+    /** JUnit's default timeout does not apply to dynamic tests. */
+    private static DynamicTest limited(String name, Executable test) {
+        return DynamicTest.dynamicTest(name, () -> assertTimeoutPreemptively(Duration.ofMinutes(5), test));
     }
 }

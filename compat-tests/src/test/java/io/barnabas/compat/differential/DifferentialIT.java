@@ -47,7 +47,7 @@ class DifferentialIT {
 
     @TestFactory
     Stream<DynamicTest> sameAnswers() {
-        var comparisons = new Comparisons(home, SetUp.ONE_NODE).of(scenarios(), (scenario, lines) -> {
+        var comparisons = new Comparisons(home, SetUp.ONE_NODE).of(withoutGroups(), (scenario, lines) -> {
             if (scenario.name().startsWith("txn-")) {
                 lines.forEach(line -> COMPARED.add(line.split(":", 2)[0]));
             }
@@ -59,6 +59,14 @@ class DifferentialIT {
                                 "every version of the APIs of transactions was compared",
                                 DifferentialIT::noVersionIsMissing)))
                 : comparisons;
+    }
+
+    /** {@link GroupDifferentialIT} runs the others, so that two JVMs can share the work. */
+    private static List<Scenario> withoutGroups() {
+        var ofGroups = groupScenarios().stream().map(Scenario::name).toList();
+        return scenarios().stream()
+                .filter(scenario -> !ofGroups.contains(scenario.name()))
+                .toList();
     }
 
     private static void noVersionIsMissing() {

@@ -26,6 +26,7 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteReque
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * records of both {@code __consumer_offsets}, in the same order. Ids, times, checksums and positions are masked;
  * positions differ because other groups wait until the brokers are ready.
  */
+@Tag("slow")
 class GroupRecordsIT {
     private static final String FORMATTERS = "org.apache.kafka.tools.consumer.";
     private static final Pattern RECORD = Pattern.compile("(.*(?: payload: |\"value\":))(\\{.*})(}|)");

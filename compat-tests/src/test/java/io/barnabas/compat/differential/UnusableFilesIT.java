@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * one start covers them all.
  */
 @Timeout(240)
+@Tag("slow")
 class UnusableFilesIT {
     private static final int SEGMENTS = 4;
     private static final String OLD = "00000000000000000001";

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Operators and their scripts look for a broker and stop it, in the same way for Apache Kafka and for Barnabas. */
 @Timeout(240)
+@Tag("slow")
 class OperatorsIT {
     private static final int NOBODY = 65534;
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");

@@ -36,6 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * acknowledgement for every record, and a group of three consumers must read exactly these records, once and in order.
  */
 @Timeout(300)
+@Tag("slow")
 class CrashIT {
     private static final String TOPIC = "crashed";
     private static final int PARTITIONS = 6;

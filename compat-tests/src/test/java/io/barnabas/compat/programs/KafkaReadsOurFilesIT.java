@@ -27,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * must serve the partition folders of the other one, with their indexes and snapshots.
  */
 @Timeout(300)
+@Tag("slow")
 class KafkaReadsOurFilesIT {
     private static final Map<String, String> SETTINGS = Map.of("offsets.topic.num.partitions", "3");
 
@@ -44,7 +45,6 @@ class KafkaReadsOurFilesIT {
 
     /** Followers write their files themselves. */
     @Test
-    @Tag("slow")
     void kafkaReadsFilesOfEveryNode() throws Exception {
         InThisJvm.quiet();
         try (var cluster = ChildCluster.started(Product.BARNABAS, folder.resolve("cluster"), SETTINGS)) {

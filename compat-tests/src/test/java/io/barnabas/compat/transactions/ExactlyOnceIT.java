@@ -39,6 +39,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Kafka.
  */
 @Timeout(1_800)
+@Tag("slow")
 class ExactlyOnceIT {
     private static final int PARTITIONS = 2;
     private static final String SOURCE = "source";
@@ -56,14 +57,12 @@ class ExactlyOnceIT {
      * These clients use the transaction protocol from before Kafka 4.0, in which a producer keeps its epoch for several
      * transactions.
      */
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"2.8.2", "3.9.2"})
     void everyNumberIsCopiedOnceByOlderClients(String version) throws Exception {
         everyNumberIsCopiedOnce(Copier.Kind.ofVersion(version));
     }
 
-    @Tag("slow")
     @Test
     void everyNumberIsCopiedOnceByLibrdkafka() throws Exception {
         everyNumberIsCopiedOnce(Copier.Kind.program(Librdkafka.program("copier", folder)));

@@ -28,6 +28,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
  * -Dproduct=APACHE_KAFKA} runs the test with Kafka.
  */
 @Timeout(1_800)
+@Tag("slow")
 class TransactionHistoryIT {
     private static final int TRANSACTION_TIMEOUT_MS = 3_000;
     private static final Duration PATIENCE = Duration.ofSeconds(120);

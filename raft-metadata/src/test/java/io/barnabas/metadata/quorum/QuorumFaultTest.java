@@ -27,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * faults, but not their exact timing.
  */
 @Timeout(600)
+@Tag("slow")
 class QuorumFaultTest {
     /** Without a leader, this many proposals take at least an election timeout. */
     private static final int ELECTION_TIMEOUTS = 10;

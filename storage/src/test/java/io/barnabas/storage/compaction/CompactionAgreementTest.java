@@ -31,6 +31,7 @@ import org.apache.kafka.storage.internals.log.LogToClean;
 import org.apache.kafka.storage.internals.log.SkimpyOffsetMap;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.internals.utils.Throttler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  *
  * <p>Run more seeds with {@code -Dseeds=N}, a single one with {@code -Dseed=N}.
  */
+@Tag("slow")
 class CompactionAgreementTest {
     private static final int SEGMENT_BYTES = 4_000;
     private static final int INDEX_INTERVAL_BYTES = 500;

@@ -1,5 +1,6 @@
 package io.barnabas.protocol.message;
 
+import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -10,10 +11,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 /**
  * Writes random messages for every version of every schema. Our classes and Kafka's own must write the same bytes, and
@@ -34,7 +37,7 @@ class CodecProofTest {
     @TestFactory
     Stream<DynamicTest> sameBytesAsKafka() throws Exception {
         return Codecs.all().stream()
-                .map(codec -> DynamicTest.dynamicTest(codec + " seed " + SEED, () -> {
+                .map(codec -> limited(codec + " seed " + SEED, () -> {
                     var kafka = KafkaMessage.of(codec.toString());
                     for (short version = codec.lowest(); version <= codec.highest(); version++) {
                         assertArrayEquals(
@@ -71,7 +74,7 @@ class CodecProofTest {
     @TestFactory
     Stream<DynamicTest> sameApis() {
         return Stream.of(ApiKeys.values())
-                .map(theirs -> DynamicTest.dynamicTest(theirs.name(), () -> {
+                .map(theirs -> limited(theirs.name(), () -> {
                     var ours = ApiKey.of(theirs.id).orElseThrow();
                     assertEquals(theirs.name(), ours.name());
                     assertEquals(theirs.name, ours.title());
@@ -108,5 +111,10 @@ class CodecProofTest {
                 assertEquals(codec.toString().replaceAll("(Request|Response)$", ""), api.title());
             }
         }
+    }
+
+    /** JUnit's default timeout does not apply to dynamic tests. */
+    private static DynamicTest limited(String name, Executable test) {
+        return DynamicTest.dynamicTest(name, () -> assertTimeoutPreemptively(Duration.ofMinutes(5), test));
     }
 }

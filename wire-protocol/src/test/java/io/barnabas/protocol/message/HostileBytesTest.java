@@ -2,6 +2,7 @@ package io.barnabas.protocol.message;
 
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -11,7 +12,9 @@ import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.WireReader;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -33,7 +36,7 @@ class HostileBytesTest {
     @TestFactory
     Stream<DynamicTest> onlyTheTypedExceptionAndLittleMemory() throws Exception {
         return Codecs.all().stream()
-                .map(codec -> DynamicTest.dynamicTest(codec + " seed " + SEED, () -> {
+                .map(codec -> limited(codec + " seed " + SEED, () -> {
                     var kafka = KafkaMessage.of(codec.toString());
                     for (short version = codec.lowest(); version <= codec.highest(); version++) {
                         for (int i = 0; i < INPUTS; i++) {
@@ -95,5 +98,10 @@ class HostileBytesTest {
             }
         }
         return bytes;
+    }
+
+    /** JUnit's default timeout does not apply to dynamic tests. */
+    private static DynamicTest limited(String name, Executable test) {
+        return DynamicTest.dynamicTest(name, () -> assertTimeoutPreemptively(Duration.ofMinutes(5), test));
     }
 }

@@ -22,6 +22,7 @@ import io.barnabas.protocol.message.BrokerRegistrationResponse;
 import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A real controller, and a second broker whose port and connections the test closes as a killed process does. */
+@Tag("slow")
 class FastFailoverIT {
     private static final int OTHER = 2;
     private static final long LONG_MS = 60_000;

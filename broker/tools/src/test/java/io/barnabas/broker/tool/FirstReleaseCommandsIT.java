@@ -11,6 +11,7 @@ import io.barnabas.broker.tool.Distribution.Answer;
 import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Scripts that were written for the first release keep working. Each test stops only its own broker. */
+@Tag("slow")
 class FirstReleaseCommandsIT {
     private static final Answer NONE = new Answer(1, "No kafka server to stop\n");
 

@@ -24,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The distribution works with the options, JDKs, languages and mounts that users have. */
+@Tag("slow")
 class JvmAndSystemIT {
     private static final long MIB = 1 << 20;
     private static final List<String> CODECS = List.of("gzip", "snappy", "lz4", "zstd");
@@ -133,13 +134,11 @@ class JvmAndSystemIT {
 
     /** A missing directory stands in for one that is mounted noexec, which takes root. The container tests have one. */
     @Test
-    @Tag("slow")
     void allCodecsWorkInTurkishWithoutATemporaryDirectory() throws Exception {
         assertServes("-Duser.language=tr -Duser.country=TR -Djava.io.tmpdir=" + dir.resolve("missing"));
     }
 
     @Test
-    @Tag("slow")
     void namesOfFilesAndTheLogHaveLatinDigitsInArabic() throws Exception {
         assertServes("-Duser.language=ar -Duser.country=EG");
     }

@@ -28,6 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Tests the scripts of bin/ in the distribution that the package phase has just unpacked. It stops only brokers that it
  * started, which it finds by their unique node id.
  */
+@Tag("slow")
 class ScriptsIT {
 
     @TempDir
@@ -277,7 +278,6 @@ class ScriptsIT {
 
     /** The status shows that a node is missing, and that the cluster is complete again when the node has returned. */
     @Test
-    @Tag("slow")
     void aClusterRunsOnOneMachine() throws Exception {
         var barnabas = BIN.resolve("barnabas");
         // Makes the command line as long as that of a source tree in a deep directory.

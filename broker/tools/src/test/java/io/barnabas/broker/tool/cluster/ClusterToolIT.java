@@ -14,6 +14,7 @@ import io.barnabas.broker.tool.Launcher;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.terminal.Streams;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code barnabas cluster status} for a cluster of which it knows only the addresses. */
+@Tag("slow")
 class ClusterToolIT {
     @TempDir
     Path home;

@@ -1,0 +1,20 @@
+package io.barnabas.compat.differential;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+import io.barnabas.compat.cluster.SetUp;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Like {@link DifferentialIT}, for the scenarios about groups. */
+class GroupDifferentialIT {
+    @TempDir
+    private static Path home;
+
+    @TestFactory
+    Stream<DynamicTest> sameAnswers() {
+        return new Comparisons(home, SetUp.ONE_NODE).of(DifferentialIT.groupScenarios(), (scenario, lines) -> {});
+    }
+}
