@@ -3,6 +3,7 @@ package io.barnabas.junit.inside;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -19,11 +20,12 @@ final class ReservedPorts {
     private final List<Socket> holders = new ArrayList<>();
 
     int take() throws IOException {
+        var host = InetAddress.getAllByName(HOST)[0];
         var holder = new Socket();
         holders.add(holder);
         holder.setReuseAddress(true);
-        holder.bind(new InetSocketAddress(HOST, 0));
-        var address = new InetSocketAddress(HOST, holder.getLocalPort());
+        holder.bind(new InetSocketAddress(host, 0));
+        var address = new InetSocketAddress(host, holder.getLocalPort());
         try (var server = new ServerSocket()) {
             server.setReuseAddress(true);
             server.bind(address);
