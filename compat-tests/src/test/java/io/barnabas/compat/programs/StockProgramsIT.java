@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -399,6 +402,14 @@ class StockProgramsIT {
         brokers.same("admin", AdminScenario::play);
     }
 
+    /** Kafka refuses the first request for a producer id while it gets a block of them, and kcat would print that. */
+    private static void awaitProducerIds(Session session) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", session.bootstrapServers());
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("kc", 0, "first", "idempotent")).get();
+        }
+    }
+
     @Test
     void kcat() throws Exception {
         assumeTrue(Kcat.present(), "kcat is not installed");
@@ -415,6 +426,7 @@ class StockProgramsIT {
             for (String codec : List.of("gzip", "snappy", "lz4", "zstd")) {
                 session.kcat(folder, lines.toString(), "-P", "-t", "kc", "-K", ":", "-z", codec, "-X", "acks=1");
             }
+            awaitProducerIds(session);
             session.kcat(folder, lines.toString(), "-P", "-t", "kc", "-K", ":", "-X", "enable.idempotence=true");
             String format = "%t %p %o %h %k %S %s\\n";
             session.kcat(folder, "", "-C", "-t", "kc", "-o", "beginning", "-e", "-f", format);
