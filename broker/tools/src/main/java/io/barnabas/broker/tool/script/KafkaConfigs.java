@@ -1,8 +1,10 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Properties;
 
 import joptsimple.OptionParser;
 
@@ -62,8 +64,9 @@ final class KafkaConfigs implements Script {
     /** The new value of each key; null for one that is deleted. */
     private static Map<String, String> changes(ScriptCall call) throws IOException {
         Map<String, String> changes = new LinkedHashMap<>();
-        ClientSettings.properties(call.value("add-config-file"))
-                .forEach((key, value) -> changes.put(key, value.strip()));
+        if (call.has("add-config-file")) {
+            changes.putAll(fromFile(call.value("add-config-file").orElseThrow()));
+        }
         changes.putAll(added(call.value("add-config").orElse("")));
         for (var key : changes.keySet()) {
             if (!key.matches("[-$\\w.]+")) {
@@ -79,6 +82,20 @@ final class KafkaConfigs implements Script {
             throw new UsageException("--alter needs a setting in --add-config, --add-config-file or --delete-config.");
         }
         return changes;
+    }
+
+    private static Map<String, String> fromFile(String file) throws IOException {
+        var properties = new Properties();
+        try {
+            properties.load(new StringReader(TextFile.read(file)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " is not a properties file: " + e.getMessage(), e);
+        }
+        Map<String, String> values = new LinkedHashMap<>();
+        for (var key : properties.stringPropertyNames()) {
+            values.put(key, properties.getProperty(key).strip());
+        }
+        return values;
     }
 
     /** Parses "a=b,c=[d,e]". */

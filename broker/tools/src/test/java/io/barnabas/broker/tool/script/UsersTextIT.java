@@ -2,7 +2,9 @@ package io.barnabas.broker.tool.script;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,6 +81,13 @@ class UsersTextIT {
         String output = run(line);
         assertTrue(output.contains("evil"), output);
         assertTrue(output.chars().noneMatch(c -> "\u001b\u009b\r\u202e".indexOf(c) >= 0), output);
+    }
+
+    @Test
+    void aFileWithSettingsMayComeFromWindows() throws IOException {
+        var file = Files.writeString(folder.resolve("topic.properties"), "\ufeffretention.ms = 9000000 \r\n");
+        run("kafka-configs --alter --topic orders --add-config-file " + file);
+        assertTrue(run("kafka-configs --describe --topic orders").contains("  retention.ms=9000000 sensitive"));
     }
 
     @Test
