@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** Reads the files of the page: those in this package, and the chart library. */
 final class PageFiles {
     /** File names without slashes, so that requests cannot read files in other folders. */
-    private static final Pattern OWN = Pattern.compile("/web/([a-z]+\\.(js|css|svg))");
+    private static final Pattern OWN = Pattern.compile("/web/([a-z-]+\\.(js|css|svg))");
 
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final Map<String, String> OTHERS = Map.of(

@@ -41,8 +41,13 @@ record Parameters(Map<String, String> values, int nodeId, boolean recordsAreShow
 
     /** A whole number from 0 to {@code highest}. */
     long number(String name, long highest) {
-        var text = text(name);
-        if (!text.matches("\\d{1,18}") || Long.parseLong(text) > highest) {
+        return number(name, text(name), highest);
+    }
+
+    /** The same for a part of a parameter. */
+    static long number(String name, String text, long highest) {
+        // Each number with 19 digits fits into an unsigned long.
+        if (!text.matches("\\d{1,19}") || Long.compareUnsigned(Long.parseUnsignedLong(text), highest) > 0) {
             throw new IllegalArgumentException(name + " must be a number from 0 to " + highest + ".");
         }
         return Long.parseLong(text);

@@ -1,229 +1,180 @@
 package io.barnabas.broker.web;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.PartitionReader;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.protocol.ApiException;
-import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.record.Record;
-import io.barnabas.protocol.record.TimestampType;
+import io.barnabas.broker.web.Budget.Limits;
+import io.barnabas.broker.web.ShownRecord.Room;
 
 /**
- * Reads records of a topic: the newest ones, or the first ones from an offset or a time on. One request reads at most
- * {@value #MAX_READ} records and takes at most {@value #MAX_MS} ms. The records share {@value #MAX_BYTES} bytes, so that
- * the broker does not run out of memory, whatever a producer has written. Longer values are cut.
+ * Reads one page of the records of a topic, or of those that match a search. A request keeps at most
+ * {@value #MAX_KEPT} records beside those of its page. They share {@value #MAX_BYTES} bytes, so that the broker does not
+ * run out of memory, whatever a producer has written. Longer values are cut.
  */
-final class Records implements PartitionReader.Sink {
+final class Records {
     private static final int MAX_SHOWN = 500;
-    private static final int MAX_READ = 2_000;
-    private static final int MAX_PARTITIONS = 500;
-    private static final int MAX_MS = 3_000;
+    /** Also the most partitions that a request reads. Later pages get to the others. */
+    private static final int MAX_KEPT = 2_000;
+
     private static final int MAX_BYTES = 2 << 20;
-    /** Larger records are not decompressed. */
-    private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
-    private static final int MAX_HEADERS = 50;
-    /** The least that a header takes in the response. */
-    private static final int MIN_HEADER_BYTES = 32;
-    /** The names and values of headers are cut earlier than the values of records, by this factor. */
-    private static final int HEADER_PART = 16;
+    private final TopicLogs logs;
+    private final Map<Integer, Long> starts;
+    private final Map<Integer, Long> ends;
 
-    private final List<Found> found = new ArrayList<>();
-    /** How many more records to read from each partition. */
-    private final Map<TopicPartition, Integer> wanted = new HashMap<>();
-
-    private final int maxValueBytes;
-    private final int maxRecordBytes;
-    /** How many more bytes of the current record may be shown. */
-    private int leftBytes;
-
-    /** A record as the page shows it. */
-    private record Found(long timestamp, int partition, long offset, Object description) {}
-
-    private Records(int maxValueBytes, int maxRecordBytes) {
-        this.maxValueBytes = maxValueBytes;
-        this.maxRecordBytes = maxRecordBytes;
+    private Records(TopicLogs logs) {
+        this.logs = logs;
+        starts = logs.offsets(Topics.EARLIEST);
+        ends = logs.offsets(Topics.LATEST);
     }
 
     /**
-     * The parameters are {@code topic}, {@code partition} (all if it is missing), {@code limit} and {@code from}, which
-     * is newest, beginning, offset or time. The offset or time is in {@code at}. An offset requires a partition.
+     * The parameters are those of {@link TopicLogs} and {@link Search}, {@code limit}, and {@code from}, which is
+     * newest, beginning, offset, time, before or after. The offset, time or {@link Place} is in {@code at}. An offset
+     * requires a partition. The older records come first in the response.
      */
     static Object read(Parameters parameters, ClusterReader cluster) {
-        if (!parameters.recordsAreShown()) {
-            throw new ApiException(
-                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                    "Records are shown only to users on the broker's own machine. To change that, set"
-                            + " admin.page.records.");
+        return read(parameters, cluster, Limits.OF_A_PAGE, Limits.OF_TRANSACTIONS);
+    }
+
+    static Map<String, Object> read(
+            Parameters parameters, ClusterReader cluster, Limits ofPage, Limits ofTransactions) {
+        var records = new Records(TopicLogs.open(parameters, cluster));
+        return records.page(
+                records.origin(parameters),
+                List.of("newest", "before").contains(parameters.text("from")),
+                (int) Math.max(1, parameters.number("limit", MAX_SHOWN)),
+                Search.of(parameters),
+                new Budget(ofPage),
+                ofTransactions);
+    }
+
+    /** The offset in each partition at which the page begins. */
+    private Map<Integer, Long> origin(Parameters parameters) {
+        var partitions = logs.partitions();
+        List<Long> offsets =
+                switch (parameters.text("from")) {
+                    case "newest" -> Collections.nCopies(partitions.size(), Place.END);
+                    case "beginning" -> Collections.nCopies(partitions.size(), Place.START);
+                    case "offset" -> {
+                        if (!parameters.has("partition")) {
+                            throw new IllegalArgumentException(
+                                    "Choose a partition, because each partition has its own offsets.");
+                        }
+                        yield List.of(parameters.number("at", Long.MAX_VALUE));
+                    }
+                    case "time" -> {
+                        var found = logs.offsets(parameters.number("at", Long.MAX_VALUE));
+                        yield partitions.stream()
+                                .map(partition -> found.getOrDefault(partition, Place.START))
+                                .map(offset -> offset < 0 ? Place.END : offset)
+                                .toList();
+                    }
+                    case "before", "after" ->
+                        Place.parse(parameters.text("at"), partitions.size()).offsets();
+                    default ->
+                        throw new IllegalArgumentException(
+                                "The parameter from must be newest, beginning, offset, time, before or after.");
+                };
+        Map<Integer, Long> origin = new HashMap<>();
+        for (int i = 0; i < partitions.size(); i++) {
+            int partition = partitions.get(i);
+            long offset = offsets.get(i);
+            origin.put(
+                    partition,
+                    isKnown(partition)
+                            ? Math.max(starts.get(partition), Math.min(ends.get(partition), offset))
+                            : offset);
         }
-        var topics = cluster.topics();
-        var topic = topics.existing(parameters.text("topic"));
-        int limit = (int) Math.max(1, parameters.number("limit", MAX_SHOWN));
-        boolean one = parameters.has("partition");
-        long number = one ? parameters.number("partition", Integer.MAX_VALUE) : -1;
-        var partitions = topic.partitions().stream()
-                .filter(partition -> !one || partition.partitionIndex() == number)
-                .filter(ClusterReader::hasLeader)
-                .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex()))
-                .sorted()
+        return origin;
+    }
+
+    private boolean isKnown(int partition) {
+        return starts.containsKey(partition) && ends.containsKey(partition);
+    }
+
+    private Map<String, Object> page(
+            Map<Integer, Long> origin,
+            boolean backwards,
+            int limit,
+            Search search,
+            Budget budget,
+            Limits ofTransactions) {
+        var goals = backwards ? starts : ends;
+        var known = logs.partitions().stream().filter(this::isKnown).toList();
+        long leaderless = logs.partitions().stream()
+                .filter(partition -> logs.leader(partition) < 0)
+                .count();
+        long silent = logs.partitions().size() - known.size() - leaderless;
+        if (known.isEmpty() && silent > 0) {
+            throw logs.unreadable();
+        }
+        var unread = known.stream()
+                .filter(partition -> !origin.get(partition).equals(goals.get(partition)))
                 .toList();
-        if (one && partitions.isEmpty()) {
-            throw new ApiException(
-                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "Partition " + number + " of " + topic.name() + " does not exist or has no leader.");
-        }
-        var starts = topics.offsets(partitions, Topics.EARLIEST);
-        var ends = topics.offsets(partitions, Topics.LATEST);
-        var full = partitions.stream()
-                .filter(partition -> starts.get(partition) < ends.get(partition))
+        var shared = share(Math.max(1, Math.min(MAX_KEPT, unread.size())), limit, search, budget);
+        var scans = unread.stream()
+                .limit(MAX_KEPT)
+                .map(partition -> PartitionScan.of(partition, origin.get(partition), goals.get(partition), shared))
                 .toList();
-        var read = full.subList(0, Math.min(MAX_PARTITIONS, full.size()));
-        boolean newest = parameters.text("from").equals("newest");
-        int share = Math.min(limit, MAX_READ / Math.max(1, read.size()));
-        var positions = newest
-                ? positions(read, partition -> Math.max(starts.get(partition), ends.get(partition) - share))
-                : begin(parameters, topics, read, starts, ends);
 
-        var records = new Records(
-                limit == 1 ? ShownBytes.WHOLE : ShownBytes.PREVIEW, MAX_BYTES / Math.max(1, share * read.size()));
-        var reader = new PartitionReader(cluster.client(), topics, false);
-        reader.skipAbove(MAX_DECOMPRESSED_BYTES);
-        boolean complete = records.read(reader, positions, ends, share);
+        var merge = new RecordMerge(logs, scans, backwards, budget);
+        var records = new ArrayList<>(merge.take(limit));
+        if (search == null) {
+            // Pass the markers and gaps behind the page, so that the last page is known to be the last.
+            merge.lookAhead();
+        }
+        var reached = new HashMap<>(origin);
+        scans.forEach(scan -> reached.put(scan.partition, scan.position()));
+        if (backwards) {
+            Collections.reverse(records);
+        }
+        var first = backwards ? reached : origin;
+        var last = backwards ? origin : reached;
+        long unreadable = silent + merge.failures();
         return Answer.of(
-                "records",
-                records.shown(newest, limit),
-                "complete",
-                complete && read.size() == full.size(),
-                "skippedLarge",
-                reader.hasSkipped(),
-                "partitionsWithoutLeader",
-                one ? 0 : topic.partitions().size() - partitions.size());
+                "records", Transactions.describe(logs, records, ofTransactions),
+                "complete", merge.stoppedBy() == null && unreadable == 0 && scans.size() == unread.size(),
+                "skippedLarge", shared.reader().hasSkipped(),
+                "partitionsWithoutLeader", leaderless,
+                "partitionsUnreadable", unreadable,
+                "partitionsPutOff", unread.size() - scans.size(),
+                "stoppedBy", merge.stoppedBy(),
+                "readBytes", budget.usedBytes(),
+                "offsets", offsetsBetween(first, last),
+                "earlier", Answer.of("at", text(first), "offsets", offsetsBetween(starts, first)),
+                "later", Answer.of("at", text(last), "offsets", offsetsBetween(last, ends)));
     }
 
-    @FunctionalInterface
-    private interface Start {
-        long of(TopicPartition partition);
-    }
-
-    private static Map<TopicPartition, Long> positions(List<TopicPartition> partitions, Start start) {
-        Map<TopicPartition, Long> positions = new HashMap<>();
-        partitions.forEach(partition -> positions.put(partition, start.of(partition)));
-        return positions;
-    }
-
-    private static Map<TopicPartition, Long> begin(
-            Parameters parameters,
-            Topics topics,
-            List<TopicPartition> partitions,
-            Map<TopicPartition, Long> starts,
-            Map<TopicPartition, Long> ends) {
-        switch (parameters.text("from")) {
-            case "beginning":
-                return positions(partitions, starts::get);
-            case "offset":
-                if (!parameters.has("partition")) {
-                    throw new IllegalArgumentException(
-                            "Choose a partition, because each partition has its own" + " offsets.");
-                }
-                long offset = parameters.number("at", Long.MAX_VALUE);
-                return positions(partitions, partition -> Math.max(starts.get(partition), offset));
-            case "time":
-                var found = topics.offsets(partitions, parameters.number("at", Long.MAX_VALUE));
-                return positions(
-                        partitions, partition -> found.get(partition) < 0 ? ends.get(partition) : found.get(partition));
-            default:
-                throw new IllegalArgumentException("The parameter from must be newest, beginning, offset or time.");
-        }
-    }
-
-    /**
-     * Reads the partitions from their positions up to their ends.
-     *
-     * @param share the largest number of records from each partition
-     * @return false if the time limit was reached first
-     */
-    private boolean read(
-            PartitionReader reader, Map<TopicPartition, Long> positions, Map<TopicPartition, Long> ends, int share) {
-        positions.forEach((partition, position) -> {
-            if (position < ends.get(partition)) {
-                reader.seek(partition, position);
-                wanted.put(partition, share);
+    /** Divides the memory of a request among its partitions. */
+    private static PartitionScan.Shared share(int partitions, int limit, Search search, Budget budget) {
+        int kept = Math.min(limit, MAX_KEPT / partitions);
+        var room = Room.inList(MAX_BYTES / (kept * partitions), limit == 1 ? ShownBytes.WHOLE : ShownBytes.PREVIEW);
+        PartitionScan.Picker picker = (partition, batch, record) -> {
+            String foundIn = search == null ? null : search.findIn(record);
+            if (search != null && foundIn == null) {
+                return null;
             }
-        });
-        long deadline = System.nanoTime() + MAX_MS * 1_000_000L;
-        while (!reader.positions().isEmpty()) {
-            if (System.nanoTime() - deadline >= 0) {
-                return false;
-            }
-            reader.poll(0, this);
-            for (var partition : List.copyOf(wanted.keySet())) {
-                if (wanted.get(partition) == 0 || reader.positions().get(partition) >= ends.get(partition)) {
-                    reader.drop(partition);
-                    wanted.remove(partition);
-                }
-            }
-        }
-        return true;
+            var shown = ShownRecord.of(partition, batch, record, room);
+            shown.content().put("foundIn", foundIn);
+            return shown;
+        };
+        return new PartitionScan.Shared(new BatchReader(budget), picker, kept);
     }
 
-    @Override
-    public boolean accept(TopicPartition partition, Record record, TimestampType type) {
-        int left = wanted.get(partition);
-        if (left > 0) {
-            wanted.put(partition, left - 1);
-            found.add(new Found(
-                    record.timestamp(),
-                    partition.partition(),
-                    record.offset(),
-                    describe(partition.partition(), record)));
-        }
-        return true;
+    private String text(Map<Integer, Long> offsets) {
+        return new Place(logs.partitions().stream().map(offsets::get).toList()).text();
     }
 
-    private Object describe(int partition, Record record) {
-        leftBytes = maxRecordBytes;
-        // Leave some bytes for the headers.
-        var value = shown(record.value(), Math.min(maxValueBytes, leftBytes / 2));
-        var key = shown(record.key(), Math.min(maxValueBytes, leftBytes / 2));
-        var headers = new ArrayList<>();
-        for (var header : record.headers()) {
-            leftBytes -= MIN_HEADER_BYTES;
-            if (headers.size() == MAX_HEADERS || leftBytes <= 0) {
-                break;
-            }
-            headers.add(Answer.of(
-                    "name", shown(header.key(), maxValueBytes / HEADER_PART),
-                    "value", shown(header.value(), maxValueBytes / HEADER_PART)));
-        }
-        return Answer.of(
-                "partition", partition,
-                "offset", record.offset(),
-                "timestamp", record.timestamp(),
-                "key", key,
-                "value", value,
-                "headers", headers,
-                "moreHeaders", record.headers().size() - headers.size());
-    }
-
-    private Object shown(ByteBuffer bytes, int maxBytes) {
-        int max = Math.min(maxBytes, leftBytes);
-        leftBytes -= bytes == null ? 0 : Math.min(max, bytes.remaining());
-        return ShownBytes.of(bytes, max);
-    }
-
-    private List<Object> shown(boolean newest, int limit) {
-        found.sort(Comparator.comparingLong(Found::timestamp)
-                .thenComparingInt(Found::partition)
-                .thenComparingLong(Found::offset));
-        int size = found.size();
-        var shown = newest ? found.subList(Math.max(0, size - limit), size) : found.subList(0, Math.min(limit, size));
-        return shown.stream().map(Found::description).toList();
+    /** Adds them up as doubles, because the offsets of several partitions may not fit into a long. */
+    private long offsetsBetween(Map<Integer, Long> from, Map<Integer, Long> to) {
+        return (long) logs.partitions().stream()
+                .filter(this::isKnown)
+                .mapToDouble(partition -> (double) (to.get(partition) - from.get(partition)))
+                .sum();
     }
 }

@@ -13,12 +13,10 @@ final class ShownBytes {
     /** The most bytes of a value that is shown alone. */
     static final int WHOLE = 1 << 20;
 
-    private static final int MAX_HEX_BYTES = 1 << 10;
-
     private ShownBytes() {}
 
     /** Returns null for null. */
-    static Object of(ByteBuffer bytes, int maxBytes) {
+    static Object of(ByteBuffer bytes, int maxBytes, int maxHexBytes) {
         if (bytes == null) {
             return null;
         }
@@ -32,7 +30,7 @@ final class ShownBytes {
         if (isText) {
             return Answer.of("text", text.flip().toString(), "sizeBytes", sizeBytes, "cut", cut);
         }
-        byte[] first = new byte[Math.min(part.limit() - bytes.position(), MAX_HEX_BYTES)];
+        byte[] first = new byte[Math.min(part.limit() - bytes.position(), maxHexBytes)];
         bytes.duplicate().get(first);
         return Answer.of(
                 "hex",

@@ -3,6 +3,7 @@ package io.barnabas.broker.web;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.TopicPartition;
@@ -16,6 +17,7 @@ final class TopicList {
     static Object all(Parameters parameters, ClusterReader cluster) {
         var topics = cluster.metadata().topics();
         var logs = Logs.read(cluster, topics);
+        var policies = Configs.ofTopics(cluster, topics, "cleanup.policy");
         List<Object> listed = new ArrayList<>();
         for (var topic : topics) {
             long records = 0;
@@ -36,6 +38,7 @@ final class TopicList {
                     "internal", topic.isInternal(),
                     "partitions", topic.partitions().size(),
                     "replicas", replicas,
+                    "cleanupPolicy", policies.get(topic.name()),
                     "leaderless", leaderless,
                     "underReplicated", underReplicated,
                     "records", records,
@@ -59,6 +62,8 @@ final class TopicList {
                             "inSync", partition.isrNodes(),
                             "start", logs.starts().get(name),
                             "end", logs.ends().get(name),
+                            "exactStart", Objects.toString(logs.starts().get(name), null),
+                            "exactEnd", Objects.toString(logs.ends().get(name), null),
                             "sizeBytes", logs.sizes().get(name)));
                 });
         return Answer.of(

@@ -1,10 +1,13 @@
 package io.barnabas.broker.web;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -29,7 +32,7 @@ public final class WebPage implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(WebPage.class);
     private static final int THREADS = 2;
     private static final int WAITING_REQUESTS = 32;
-    /** The length to pass to the JDK's server for responses to HEAD. */
+    /** The length to pass to the JDK's server for responses without a body. */
     private static final int NO_BODY = -1;
 
     private static final String JSON = "application/json; charset=utf-8";
@@ -41,6 +44,8 @@ public final class WebPage implements HttpHandler {
             "topics", TopicList::all,
             "topic", TopicList::one,
             "records", Records::read,
+            "record", OneRecord::show,
+            "download", OneRecord::download,
             "groups", Groups::all,
             "group", Groups::one,
             "configs", Configs::read);
@@ -52,10 +57,13 @@ public final class WebPage implements HttpHandler {
                 return thread;
             });
 
+    /** A search may take seconds, so one thread is kept free of them. */
+    private final Semaphore searches = new Semaphore(THREADS - 1);
+
     private final Site site;
     private final HostNames names;
 
-    /** Handles the requests for one path below {@code /api/}. Returns a value that {@link Json} can write. */
+    /** Handles the requests for one path below {@code /api/}. Returns a download, or what {@link Json} can write. */
     @FunctionalInterface
     interface Endpoint {
         Object answer(Parameters parameters, ClusterReader cluster);
@@ -107,7 +115,7 @@ public final class WebPage implements HttpHandler {
             error(exchange, 404, "There is no such file.");
         } else {
             exchange.getResponseHeaders().set("Cache-Control", "no-cache");
-            send(exchange, 200, file.type(), file.content());
+            send(exchange, 200, file.type(), ByteBuffer.wrap(file.content()));
         }
     }
 
@@ -117,12 +125,12 @@ public final class WebPage implements HttpHandler {
             return;
         }
         Object answer;
-        try (var cluster = new ClusterReader(site.connect())) {
+        try {
             var parameters = Parameters.parse(
                     exchange.getRequestURI().getRawQuery(),
                     site.nodeId(),
                     site.recordReaders().include(exchange));
-            answer = endpoint.answer(parameters, cluster);
+            answer = ask(endpoint, parameters);
         } catch (IllegalArgumentException e) {
             error(exchange, 400, e.getMessage());
             return;
@@ -134,12 +142,37 @@ public final class WebPage implements HttpHandler {
             error(exchange, 500, "The request failed unexpectedly. The log of the broker has the details.");
             return;
         }
-        json(exchange, 200, answer);
+        if (answer instanceof OneRecord.Download download) {
+            // A browser saves this type and never shows or runs it, whatever the bytes look like.
+            exchange.getResponseHeaders()
+                    .set("Content-Disposition", "attachment; filename=\"" + download.fileName() + "\"");
+            exchange.getResponseHeaders().set("Cache-Control", "no-store");
+            send(exchange, 200, "application/octet-stream", download.content());
+        } else {
+            json(exchange, 200, answer);
+        }
+    }
+
+    private Object ask(Endpoint endpoint, Parameters parameters) {
+        boolean isSearch = Search.isAsked(parameters);
+        if (isSearch && !searches.tryAcquire()) {
+            throw new ApiException(
+                    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                    "Another search is running on this node. Try again in a moment.");
+        }
+        try (var cluster = new ClusterReader(site.connect())) {
+            return endpoint.answer(parameters, cluster);
+        } finally {
+            if (isSearch) {
+                searches.release();
+            }
+        }
     }
 
     private static int status(ErrorCode error) {
         return switch (error) {
-            case UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND -> 404;
+            case UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND, RESOURCE_NOT_FOUND -> 404;
+            case THROTTLING_QUOTA_EXCEEDED -> 429;
             case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> 403;
             default -> 503;
         };
@@ -155,10 +188,10 @@ public final class WebPage implements HttpHandler {
         var text = new StringBuilder();
         Json.write(value, text);
         exchange.getResponseHeaders().set("Cache-Control", "no-store");
-        send(exchange, status, JSON, text.toString().getBytes(UTF_8));
+        send(exchange, status, JSON, ByteBuffer.wrap(text.toString().getBytes(UTF_8)));
     }
 
-    private static void send(HttpExchange exchange, int status, String type, byte[] body) throws IOException {
+    private static void send(HttpExchange exchange, int status, String type, ByteBuffer body) throws IOException {
         var headers = exchange.getResponseHeaders();
         headers.set("Content-Type", type);
         headers.set(
@@ -168,12 +201,12 @@ public final class WebPage implements HttpHandler {
         headers.set("X-Content-Type-Options", "nosniff");
         headers.set("Referrer-Policy", "no-referrer");
         headers.set("Cross-Origin-Resource-Policy", "same-origin");
-        if (isHead(exchange)) {
+        if (isHead(exchange) || !body.hasRemaining()) {
             exchange.sendResponseHeaders(status, NO_BODY);
             return;
         }
-        exchange.sendResponseHeaders(status, body.length);
-        exchange.getResponseBody().write(body);
+        exchange.sendResponseHeaders(status, body.remaining());
+        Channels.newChannel(exchange.getResponseBody()).write(body);
     }
 
     private static boolean isHead(HttpExchange exchange) {

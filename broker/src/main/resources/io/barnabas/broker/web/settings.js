@@ -12,7 +12,7 @@ export function settings(type, name) {
     {title: 'Value', value: config => config.value ?? '', show: shown, wide: true},
     {title: 'From', value: config => config.source, show: config => badge(config.source, config.isDefault ? '' : 'info')},
     {title: 'Without it', value: config => config.hidden.length, show: config => config.hidden.length
-      ? `${config.hidden[0].value} (${config.hidden[0].source})` : ''},
+      ? element('span.overridden', {}, `${config.hidden[0].value} (${config.hidden[0].source})`) : ''},
   ], {
     label: 'Settings',
     sort: 'Key',

@@ -1,7 +1,7 @@
 import {badge, checkbox, element, emptyState, fill} from './elements.js';
 import {byteRate, bytes, count, counted, rate} from './format.js';
 import {link, place, remember} from './place.js';
-import {Records} from './records.js';
+import {RecordList} from './record-list.js';
 import {ask} from './server.js';
 import {settings} from './settings.js';
 import {Table} from './table.js';
@@ -20,6 +20,7 @@ export function topicList() {
     {title: 'Topic', value: topic => topic.name, show: topic => element('a', {href: link(['topics', topic.name])}, topic.name), wide: true},
     {title: 'Partitions', value: topic => topic.partitions, number: true},
     {title: 'Replicas', value: topic => topic.replicas, number: true},
+    {title: 'Cleanup', value: topic => topic.cleanupPolicy},
     {title: 'Records', value: topic => topic.records, show: topic => count(topic.records), number: true},
     {title: 'Size', value: topic => topic.sizeBytes, show: topic => bytes(topic.sizeBytes), number: true},
     {title: 'Records in', value: topic => rates?.get(topic.name)?.records ?? 0, show: topic => rate(known(topic, 'records')), number: true},
@@ -62,7 +63,7 @@ export function topic(name) {
   const tab = TABS[place().parameters.tab] ? place().parameters.tab : 'records';
   const facts = element('p.facts');
   const parts = {
-    records: () => new Records(name),
+    records: () => new RecordList(name),
     partitions: () => partitionTable(),
     groups: () => groupTable(name),
     settings: () => settings('topic', name),
@@ -93,8 +94,8 @@ function partitionTable() {
     {title: 'Replicas', value: one => one.replicas.join(), show: one => `brokers ${one.replicas.join(', ')}`},
     {title: 'In sync', value: one => one.inSync.length - one.replicas.length, wide: true,
       show: one => one.inSync.length < one.replicas.length ? badge(`only ${one.inSync.join(', ') || 'none'}`, 'warning') : badge('all', 'good')},
-    {title: 'First offset', value: one => one.start, show: one => count(one.start), number: true},
-    {title: 'End', value: one => one.end, show: one => count(one.end), number: true},
+    {title: 'First offset', value: one => one.start, show: one => count(one.exactStart && BigInt(one.exactStart)), number: true},
+    {title: 'End', value: one => one.end, show: one => count(one.exactEnd && BigInt(one.exactEnd)), number: true},
     {title: 'Size', value: one => one.sizeBytes, show: one => bytes(one.sizeBytes), number: true},
   ], {label: 'Partitions', sort: 'Partition'});
   return {element: table.element, show: described => table.update(described.partitions)};

@@ -1,0 +1,155 @@
+package io.barnabas.broker.web;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.DescribeProducersRequest;
+import io.barnabas.protocol.message.DescribeProducersResponse;
+import io.barnabas.protocol.message.DescribeProducersResponse.ProducerState;
+import io.barnabas.protocol.message.FetchRequest;
+import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.message.FetchResponse.PartitionData;
+import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
+import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.record.RecordBatches;
+
+/**
+ * Reads the partitions of one topic from their leaders. Nothing is repeated after an error: a partition whose leader
+ * does not answer is left out, so that the page can show the others.
+ */
+final class TopicLogs {
+    /** The epoch of a request that begins no fetch session. */
+    private static final int NO_SESSION = -1;
+
+    private final ClusterReader cluster;
+    private final MetadataResponseTopic topic;
+    private final Map<Integer, Integer> leaders = new HashMap<>();
+
+    private TopicLogs(ClusterReader cluster, MetadataResponseTopic topic) {
+        this.cluster = cluster;
+        this.topic = topic;
+        topic.partitions().forEach(partition -> leaders.put(partition.partitionIndex(), partition.leaderId()));
+    }
+
+    /** The parameters are {@code topic} and {@code partition} (all if it is missing). The user must be allowed to read. */
+    static TopicLogs open(Parameters parameters, ClusterReader cluster) {
+        if (!parameters.recordsAreShown()) {
+            throw new ApiException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "Records are shown only to users on the broker's own machine. To change that, set"
+                            + " admin.page.records.");
+        }
+        var topic = cluster.topics().existing(parameters.text("topic"));
+        boolean one = parameters.has("partition");
+        long number = one ? parameters.number("partition", Integer.MAX_VALUE) : -1;
+        var chosen = topic.partitions().stream()
+                .filter(partition -> !one || (partition.partitionIndex() == number && ClusterReader.hasLeader(partition)))
+                .sorted(Comparator.comparingInt(MetadataResponsePartition::partitionIndex))
+                .toList();
+        if (one && chosen.isEmpty()) {
+            throw new ApiException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "Partition " + number + " of " + topic.name() + " does not exist or has no leader.");
+        }
+        return new TopicLogs(
+                cluster,
+                new MetadataResponseTopic()
+                        .name(topic.name())
+                        .topicId(topic.topicId())
+                        .partitions(chosen));
+    }
+
+    String name() {
+        return topic.name();
+    }
+
+    /** The numbers of the chosen partitions, in ascending order. */
+    List<Integer> partitions() {
+        return topic.partitions().stream()
+                .map(MetadataResponsePartition::partitionIndex)
+                .toList();
+    }
+
+    /** Negative if the partition has no leader. */
+    int leader(int partition) {
+        return leaders.get(partition);
+    }
+
+    /** The answers to ListOffsets with this time, by partition. */
+    Map<Integer, Long> offsets(long time) {
+        Map<Integer, Long> offsets = new HashMap<>();
+        cluster.offsets(List.of(topic), time).forEach((name, offset) -> offsets.put(name.partition(), offset));
+        return offsets;
+    }
+
+    /**
+     * Sends one Fetch request. The first partition that has records gets at least one whole batch.
+     *
+     * @param offsets where to read in each partition; all have the same leader
+     * @param maxBytes for all partitions together
+     * @param committed whether to read only up to the last stable offset, and to learn which transactions were aborted
+     * @return the partitions that were read without an error
+     */
+    Map<Integer, PartitionData> fetch(Map<Integer, Long> offsets, int maxBytes, boolean committed) {
+        var wanted = new FetchRequest.FetchTopic().topic(topic.name()).topicId(topic.topicId());
+        offsets.forEach((partition, offset) -> wanted.partitions()
+                .add(new FetchRequest.FetchPartition()
+                        .partition(partition)
+                        .currentLeaderEpoch(-1)
+                        .fetchOffset(offset)
+                        .logStartOffset(-1)
+                        .partitionMaxBytes(Math.max(1, maxBytes / offsets.size()))));
+        var request = new FetchRequest()
+                .maxWaitMs(0)
+                .maxBytes(maxBytes)
+                .isolationLevel((byte) (committed ? 1 : 0))
+                .sessionEpoch(NO_SESSION)
+                .topics(List.of(wanted));
+        Map<Integer, PartitionData> read = new HashMap<>();
+        int leader = leader(offsets.keySet().iterator().next());
+        cluster.<FetchResponse>ask(Map.of(leader, request)).values().stream()
+                .flatMap(response -> response.responses().stream())
+                .flatMap(answer -> answer.partitions().stream())
+                .filter(data -> data.errorCode() == ErrorCode.NONE.code())
+                .forEach(data -> read.put(data.partitionIndex(), data));
+        return read;
+    }
+
+    /** The whole batches in a response. */
+    static List<RecordBatch> batches(PartitionData data) {
+        List<RecordBatch> batches = new ArrayList<>();
+        if (data.records() != null) {
+            for (var batch : new RecordBatches(data.records().buffer())) {
+                batches.add(new RecordBatch().wrap(batch.buffer(), batch.position()));
+            }
+        }
+        return batches;
+    }
+
+    /** The producers that the leader of a partition knows; none if it does not answer. */
+    List<ProducerState> producers(int partition) {
+        var request = new DescribeProducersRequest()
+                .topics(List.of(new DescribeProducersRequest.TopicRequest()
+                        .name(topic.name())
+                        .partitionIndexes(List.of(partition))));
+        return cluster.<DescribeProducersResponse>ask(Map.of(leader(partition), request)).values().stream()
+                .flatMap(response -> response.topics().stream())
+                .flatMap(answer -> answer.partitions().stream())
+                .flatMap(answer -> answer.activeProducers().stream())
+                .toList();
+    }
+
+    /** What to tell the user if nothing could be read. */
+    ApiException unreadable() {
+        return new ApiException(
+                ErrorCode.LEADER_NOT_AVAILABLE,
+                "The records of " + topic.name() + " cannot be read now: their leaders do not answer or report an"
+                        + " error.");
+    }
+}

@@ -1,0 +1,173 @@
+import {checkbox, element, fill} from './elements.js';
+import {link, place, remember} from './place.js';
+import {chosenInUrl, inUrl, question, rangeFields, searchForm} from './record-choice.js';
+import {nothing, pager, warnings} from './record-pager.js';
+import {RecordTable} from './record-table.js';
+import {ask} from './server.js';
+
+/** @typedef {import('./record-choice.js').Choice} Choice */
+/** @typedef {import('./record-types.js').Page} Page */
+
+const ANOTHER_SEARCH_RUNS = 429;
+const RETRY_MS = 1_000;
+
+/** The records of a topic, page by page. */
+export class RecordList {
+  #topic;
+  #table;
+  #chosen = chosenInUrl();
+  #follows = true;
+  #partitions = 0;
+  /** @type {Page | null} */
+  #page = null;
+  /** Counts the requests, so that a late answer does not replace a newer one. */
+  #asked = 0;
+  /** A request waits for the one before it, because the broker runs one search at a time. */
+  #lastRequest = Promise.resolve();
+  #fields = element('div.tools');
+  #note = element('div.notes');
+  #above = element('div.pager', {role: 'status'});
+  #below = element('div.pager');
+
+  /** @param {string} topic */
+  constructor(topic) {
+    this.#topic = topic;
+    this.#table = new RecordTable(topic);
+    this.element = element('div.table.record-list', {},
+      this.#fields, searchForm(this.#chosen, changes => this.#choose(changes)), this.#above, this.#note, this.#table.element, this.#below);
+  }
+
+  /**
+   * Called every few seconds with the current description of the topic.
+   *
+   * @param {{partitions: unknown[]}} described
+   */
+  async show(described) {
+    if (this.#partitions !== described.partitions.length) {
+      this.#partitions = described.partitions.length;
+      this.#renderFields();
+    }
+    if (this.#asked === 0) {
+      await this.#load();
+    } else if (this.#mayChange() && !this.element.hasAttribute('aria-busy')) {
+      await this.#load(true);
+    }
+  }
+
+  /** Whether the page may have other records by now. A search is only repeated on request, because it takes a while. */
+  #mayChange() {
+    const {from, search, before} = this.#chosen;
+    if (search !== '' || this.#table.isInUse) {
+      return false;
+    }
+    const isLast = from !== 'newest' && before === '' && this.#page?.later.offsets === 0;
+    return this.#page === null || (this.#canFollow() && this.#follows) || isLast;
+  }
+
+  /** @param {Partial<Choice>} changes */
+  #choose(changes) {
+    if (changes.as !== undefined) {
+      this.#chosen = {...this.#chosen, ...changes};
+      remember(inUrl(this.#chosen));
+      this.#render();
+    } else {
+      const keepsPlace = changes.limit !== undefined;
+      this.#go(keepsPlace ? changes : {...changes, before: '', after: ''});
+    }
+  }
+
+  /** @param {Partial<Choice>} changes */
+  #go(changes) {
+    const shape = () => `${this.#chosen.from} ${this.#canFollow()}`;
+    const oldShape = shape();
+    this.#chosen = {...this.#chosen, ...changes};
+    const {parts, parameters} = place();
+    const address = link(parts, {...parameters, ...inUrl(this.#chosen)});
+    if (address !== location.hash) {
+      history.pushState(null, '', address);
+    }
+    // New fields would lose the focus, so they are only made if others are needed.
+    if (shape() !== oldShape) {
+      this.#renderFields();
+    }
+    return this.#load();
+  }
+
+  #canFollow() {
+    const {from, search, before, after} = this.#chosen;
+    return from === 'newest' && search === '' && before === '' && after === '';
+  }
+
+  #renderFields() {
+    const focused = [...this.#fields.querySelectorAll('select')].findIndex(field => field === document.activeElement);
+    fill(this.#fields,
+      rangeFields(this.#chosen, this.#partitions, changes => this.#choose(changes)),
+      this.#canFollow() ? checkbox('Follow', this.#follows, (/** @type {boolean} */ checked) => this.#follows = checked) : null);
+    this.#fields.querySelectorAll('select')[focused]?.focus();
+  }
+
+  /** @param {boolean} isRefresh whether the user has not asked for it, and so should not notice the wait */
+  #load(isRefresh = false) {
+    const number = ++this.#asked;
+    if (!isRefresh) {
+      this.element.setAttribute('aria-busy', 'true');
+      this.#above.querySelector('.summary')?.replaceChildren(this.#chosen.search === '' ? 'Reading …' : 'Searching …');
+    }
+    this.#lastRequest = this.#lastRequest.then(() => this.#request(number, isRefresh));
+    return this.#lastRequest;
+  }
+
+  /**
+   * @param {number} number
+   * @param {boolean} isRefresh
+   */
+  async #request(number, isRefresh) {
+    const isWanted = () => number === this.#asked && this.element.isConnected && !(isRefresh && this.#table.isInUse);
+    while (isWanted()) {
+      const answer = await ask('records', {topic: this.#topic, ...question(this.#chosen)}).catch(error => error);
+      if (!isWanted()) {
+        return;
+      }
+      if (answer.status !== ANOTHER_SEARCH_RUNS) {
+        this.element.removeAttribute('aria-busy');
+        this.#page = answer instanceof Error ? null : answer;
+        this.#render(answer instanceof Error ? answer.message : '');
+        return;
+      }
+      fill(this.#note, element('p.notice.warning', {}, 'Another search is running on this node. Yours begins after it.'));
+      await new Promise(resume => setTimeout(resume, RETRY_MS));
+    }
+  }
+
+  /** @param {string} problem why there is no page */
+  #render(problem = '') {
+    const page = this.#page;
+    const chosen = this.#chosen;
+    const records = [...page?.records ?? []];
+    this.#table.show(chosen.from === 'newest' ? records.reverse() : records, chosen);
+    if (page === null) {
+      const again = element('button.button', {type: 'button', click: () => this.#go({before: '', after: ''})}, 'First page');
+      fill(this.#note, problem && element('p.notice.warning', {}, problem, ' ', chosen.before || chosen.after ? again : null));
+    } else {
+      fill(this.#note, warnings(page, chosen), records.length === 0 ? nothing(page, chosen, this.#topic) : null);
+    }
+    this.#renderPager(this.#above, page);
+    this.#renderPager(this.#below, records.length > 0 ? page : null);
+  }
+
+  /**
+   * @param {HTMLElement} bar
+   * @param {Page | null} page
+   */
+  #renderPager(bar, page) {
+    const focused = bar.contains(document.activeElement) ? document.activeElement?.getAttribute('name') : null;
+    fill(bar, page && pager(page, this.#chosen, changes => this.#turn(changes)));
+    [...bar.querySelectorAll('button')].find(button => button.name === focused)?.focus({preventScroll: true});
+  }
+
+  /** @param {Partial<Choice>} changes */
+  async #turn(changes) {
+    await this.#go(changes);
+    this.#above.scrollIntoView({block: 'nearest'});
+  }
+}

@@ -1,0 +1,101 @@
+// The buttons that turn the pages of records, and the sentences about a page.
+
+import {element, emptyState} from './elements.js';
+import {bytes, count, counted} from './format.js';
+
+/** @typedef {import('./record-choice.js').Choice} Choice */
+/** @typedef {import('./record-types.js').Page} Page */
+
+/**
+ * The two sides of a page, each with the change that leads there. If the newest records come first, the next page has
+ * older ones.
+ *
+ * @param {Page} page
+ * @param {Choice} chosen
+ */
+function sides(page, chosen) {
+  const earlier = {offsets: page.earlier.offsets, word: 'older', change: {before: page.earlier.at, after: ''}};
+  const later = {offsets: page.later.offsets, word: 'newer', change: {before: '', after: page.later.at}};
+  const [previous, next] = chosen.from === 'newest' ? [later, earlier] : [earlier, later];
+  const onward = chosen.before ? earlier : chosen.after ? later : next;
+  return {previous, next, onward};
+}
+
+/**
+ * @param {Page} page
+ * @param {Choice} chosen
+ * @param {import('./record-choice.js').Change} turn
+ */
+export function pager(page, chosen, turn) {
+  const {previous, next, onward} = sides(page, chosen);
+  /**
+   * @param {string} name
+   * @param {string} text
+   * @param {boolean} isPossible
+   * @param {Partial<Choice>} change
+   */
+  const button = (name, text, isPossible, change) =>
+    element('button.button', {type: 'button', name, disabled: !isPossible, click: () => turn(change)}, text);
+  const isUnfinished = chosen.search !== '' && page.stoppedBy !== null && onward.offsets > 0;
+  return [
+    element('span.summary', {}, summary(page, chosen)),
+    isUnfinished ? button('continue', 'Continue the search', true, onward.change) : null,
+    element('span.turns', {},
+      button('first', 'First page', chosen.before !== '' || chosen.after !== '', {before: '', after: ''}),
+      button('previous', '‹ Previous', previous.offsets > 0, previous.change),
+      button('next', 'Next ›', next.offsets > 0, next.change)),
+  ];
+}
+
+/**
+ * It speaks of offsets, because compacted topics and transactions have fewer records than offsets.
+ *
+ * @param {Page} page
+ * @param {Choice} chosen
+ */
+function summary(page, chosen) {
+  const {onward} = sides(page, chosen);
+  if (chosen.search === '') {
+    return `${counted(page.records.length, 'record')}${onward.offsets > 0 ? `, and up to ${count(onward.offsets)} ${onward.word} ones` : ''}`;
+  }
+  const found = `${counted(page.records.length, 'match', 'matches')} in ${counted(page.offsets, 'offset')} (${bytes(page.readBytes)} read).`;
+  if (onward.offsets === 0) {
+    return `${found} The search has reached the ${onward.word === 'older' ? 'oldest' : 'newest'} record.`;
+  }
+  const limit = page.stoppedBy === null ? '' : ` The search has paused at its limit of ${page.stoppedBy}.`;
+  return `${found}${limit} Not searched yet: ${counted(onward.offsets, `${onward.word} offset`)}.`;
+}
+
+/**
+ * What the user must know about records that are missing from a page.
+ *
+ * @param {Page} page
+ * @param {Choice} chosen
+ */
+export function warnings(page, chosen) {
+  const missing = page.partitionsWithoutLeader + page.partitionsUnreadable;
+  return [
+    missing > 0 && `${counted(missing, 'partition')} cannot be read now, so records may be missing here.`,
+    page.partitionsPutOff > 0 && `The records of ${counted(page.partitionsPutOff, 'more partition')} come on later pages. Choose a partition to see them now.`,
+    page.stoppedBy !== null && chosen.search === '' && `Reading has stopped at its limit of ${page.stoppedBy}. The records that were not reached come on the next page.`,
+    page.skippedLarge && 'Compressed records are left out here: those of more than 16 MiB, and the rest of a batch after such a record or after 64 MiB.',
+  ].filter(sentence => sentence !== false).map(sentence => element('p.notice.warning', {}, sentence));
+}
+
+/**
+ * What is shown instead of a page without records.
+ *
+ * @param {Page} page
+ * @param {Choice} chosen
+ * @param {string} topic
+ */
+export function nothing(page, chosen, topic) {
+  if (page.earlier.offsets + page.offsets + page.later.offsets === 0) {
+    return emptyState('There are no records here.', 'Write one from a terminal:', `echo "hello, world" | bin/barnabas produce ${topic}`);
+  }
+  if (chosen.search === '') {
+    return emptyState('There are no records from there on.');
+  }
+  const isWhole = page.earlier.offsets + page.later.offsets === 0;
+  return emptyState(`Nothing matches “${chosen.search}”${isWhole ? '' : ' in the offsets that were searched'}.`);
+}

@@ -1,0 +1,86 @@
+import {badge, element, renew} from './elements.js';
+import {count, counted} from './format.js';
+import {details} from './record-details.js';
+import {inline, size, timeOf, transactionOf} from './record-fields.js';
+
+/** @typedef {import('./record-types.js').ShownRecord} ShownRecord */
+
+const COLUMNS = {Time: 'time', Partition: 'number', Offset: 'number', Key: 'key', Value: 'wide', Size: 'number'};
+
+/** The rows of one page of records. A click on a row opens its record below it. */
+export class RecordTable {
+  #topic;
+  /** @type {ShownRecord[]} */
+  #records = [];
+  #look = {search: '', as: 'text'};
+  #body = element('tbody', {click: (/** @type {Event} */ event) => this.#clicked(event)});
+  element = element('div.scroll', {hidden: true}, element('table.records', {'aria-label': 'Records'},
+    element('thead', {}, element('tr', {}, Object.entries(COLUMNS).map(([title, kind]) => element('th', {scope: 'col', class: kind}, title)))),
+    this.#body));
+
+  /** @param {string} topic */
+  constructor(topic) {
+    this.#topic = topic;
+  }
+
+  /** Whether the user has opened a record, and so would not like the rows to change. */
+  get isInUse() {
+    return this.#body.querySelector('.details') !== null;
+  }
+
+  /**
+   * Replaces the rows, which closes the opened records.
+   *
+   * @param {ShownRecord[]} records
+   * @param {{search: string, as: string}} look
+   */
+  show(records, look) {
+    this.#records = records;
+    this.#look = look;
+    this.element.hidden = records.length === 0;
+    this.#body.querySelectorAll('.details').forEach(row => row.remove());
+    renew(this.#body, records.map(record => this.#row(record)));
+  }
+
+  /** @param {ShownRecord} record */
+  #row(record) {
+    const {search, as} = this.#look;
+    const key = element('div.text', {}, inline(record.key, search, 'line'));
+    const value = element(as === 'json' ? 'pre' : 'span.text', {}, inline(record.value, search, as === 'json' ? 'json' : 'line'));
+    const headers = record.headers.length + record.moreHeaders;
+    const isMarked = (record.foundIn === 'key' ? key : value).querySelector('mark') !== null;
+    const labels = [
+      transactionOf(record)?.label ?? null,
+      headers > 0 ? badge(counted(headers, 'header')) : null,
+      record.foundIn && (record.foundIn === 'headers' || !isMarked) ? badge(`found in the ${record.foundIn}`, 'info') : null,
+    ].filter(label => label !== null);
+    return element(record.transaction === 'aborted' ? 'tr.row.aborted' : 'tr.row', {},
+      element('td.time', {}, timeOf(record, false)),
+      element('td.number.partition', {}, record.partition),
+      element('td.number.offset', {}, count(BigInt(record.exactOffset))),
+      element('td.key', {}, key),
+      element('td.wide', {}, element('div.cell', {},
+        element('button.value', {type: 'button', 'aria-expanded': 'false'}, value),
+        labels.length > 0 ? element('span.labels', {}, labels) : null)),
+      element('td.number.bytes', {}, size(record.value)));
+  }
+
+  /** @param {Event} event */
+  #clicked({target}) {
+    const row = target instanceof Element ? target.closest('tr.row') : null;
+    const selection = getSelection();
+    // Selecting text with the mouse ends with a click too.
+    if (row === null || (selection?.isCollapsed === false && row.contains(selection.anchorNode))) {
+      return;
+    }
+    const opened = row.nextElementSibling?.matches('.details') ? row.nextElementSibling : null;
+    row.querySelector('button.value')?.setAttribute('aria-expanded', String(opened === null));
+    if (opened === null) {
+      const record = this.#records[[...this.#body.querySelectorAll('tr.row')].indexOf(row)];
+      row.after(element('tr.details', {},
+        element('td', {colspan: Object.keys(COLUMNS).length}, details(this.#topic, record, this.#look.search))));
+    } else {
+      opened.remove();
+    }
+  }
+}

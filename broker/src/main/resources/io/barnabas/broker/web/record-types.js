@@ -1,0 +1,48 @@
+// What the broker answers about records. This file has only types, so the browser never loads it.
+
+/**
+ * A key, a value, or the name or value of a header. It has `text` if it is UTF-8, otherwise `hex`.
+ *
+ * @typedef {object} Field
+ * @property {string} [text]
+ * @property {string} [hex] with a blank between the bytes
+ * @property {number} sizeBytes of the whole field
+ * @property {boolean} cut whether this is only the beginning
+ */
+
+/**
+ * @typedef {object} ShownRecord
+ * @property {number} partition
+ * @property {string} exactOffset
+ * @property {string} exactTimestamp
+ * @property {'committed' | 'aborted' | 'open' | 'unknown' | null} transaction
+ * @property {Field | null} key
+ * @property {Field | null} value
+ * @property {{name: Field, value: Field | null}[]} headers
+ * @property {number} moreHeaders
+ * @property {'key' | 'value' | 'headers' | null} [foundIn]
+ */
+
+/**
+ * One side of a page.
+ *
+ * @typedef {object} Side
+ * @property {string} at the place at which the page ends
+ * @property {number} offsets how many lie beyond it
+ */
+
+/**
+ * @typedef {object} Page
+ * @property {ShownRecord[]} records the older ones first
+ * @property {Side} earlier
+ * @property {Side} later
+ * @property {number} offsets how many lie between the two sides
+ * @property {number} readBytes
+ * @property {'bytes' | 'time' | null} stoppedBy
+ * @property {boolean} skippedLarge
+ * @property {number} partitionsWithoutLeader
+ * @property {number} partitionsUnreadable
+ * @property {number} partitionsPutOff
+ */
+
+export {};
