@@ -149,7 +149,7 @@ abstract sealed class PartitionScan {
                 }
             }
             reached = Math.min(reached, from);
-            if (usedBytes < roomBytes / 2) {
+            if (usedBytes <= roomBytes / 2) {
                 span = 2 * Math.min(span, Long.MAX_VALUE / 2);
             }
         }

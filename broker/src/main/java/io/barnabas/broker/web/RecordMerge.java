@@ -23,9 +23,6 @@ final class RecordMerge {
     private final List<PartitionScan> scans;
 
     private int failures;
-    /** The budget does not stop a request before it has got further, so that the next one does not begin alike. */
-    private boolean hasAdvanced;
-
     private String stoppedBy;
 
     RecordMerge(TopicLogs logs, List<PartitionScan> scans, boolean backwards, Budget budget) {
@@ -48,7 +45,7 @@ final class RecordMerge {
             }
             taken.add(next.get().found.remove());
         }
-        if (failures > 0 && !hasAdvanced) {
+        if (failures > 0 && budget.usedBytes() == 0) {
             throw logs.unreadable();
         }
         return taken;
@@ -69,8 +66,9 @@ final class RecordMerge {
         }
     }
 
+    /** A request reads at least one batch, so that the next one begins at another place. */
     private boolean mustStop() {
-        return hasAdvanced && budget.isSpent();
+        return budget.usedBytes() > 0 && budget.isSpent();
     }
 
     private void feed(List<PartitionScan> group) {
@@ -89,12 +87,10 @@ final class RecordMerge {
             }
             var batches = TopicLogs.batches(data);
             if ((isEmpty || !batches.isEmpty()) && !mustStop()) {
-                long before = scan.reached;
                 long next = isEmpty
                         ? data.highWatermark()
                         : batches.get(batches.size() - 1).nextOffset();
                 scan.accept(batches, next, budget.fetchBytes() / group.size(), budget::isSpent);
-                hasAdvanced |= scan.reached != before;
                 scans.remove(scan);
                 scans.add(scan);
             }

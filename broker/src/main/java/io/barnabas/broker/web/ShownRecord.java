@@ -14,8 +14,7 @@ import io.barnabas.protocol.record.RecordBatch;
  * @param transactionProducer the id of the producer if the record belongs to a transaction, otherwise negative
  * @param content the key, the value and the headers, as fields of the response
  */
-record ShownRecord(
-        int partition, long offset, long timestamp, long transactionProducer, Map<String, Object> content) {
+record ShownRecord(int partition, long offset, long timestamp, long transactionProducer, Map<String, Object> content) {
     /** The least that a header takes in the response. */
     private static final int MIN_HEADER_BYTES = 32;
     /** The names and values of headers are cut earlier than the values of records, by this factor. */
@@ -56,12 +55,18 @@ record ShownRecord(
      */
     Map<String, Object> describe(Transactions.State transaction) {
         var fields = Answer.of(
-                "partition", partition,
-                "offset", offset,
-                "timestamp", timestamp,
-                "exactOffset", Long.toString(offset),
-                "exactTimestamp", Long.toString(timestamp),
-                "transaction", transaction == null ? null : transaction.text());
+                "partition",
+                partition,
+                "offset",
+                offset,
+                "timestamp",
+                timestamp,
+                "exactOffset",
+                Long.toString(offset),
+                "exactTimestamp",
+                Long.toString(timestamp),
+                "transaction",
+                transaction == null ? null : transaction.text());
         fields.putAll(content);
         return fields;
     }

@@ -49,7 +49,8 @@ final class TopicLogs {
         boolean one = parameters.has("partition");
         long number = one ? parameters.number("partition", Integer.MAX_VALUE) : -1;
         var chosen = topic.partitions().stream()
-                .filter(partition -> !one || (partition.partitionIndex() == number && ClusterReader.hasLeader(partition)))
+                .filter(partition ->
+                        !one || (partition.partitionIndex() == number && ClusterReader.hasLeader(partition)))
                 .sorted(Comparator.comparingInt(MetadataResponsePartition::partitionIndex))
                 .toList();
         if (one && chosen.isEmpty()) {

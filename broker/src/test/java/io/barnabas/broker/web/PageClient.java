@@ -30,6 +30,10 @@ final class PageClient {
         this.url = url;
     }
 
+    static PageClient at(int port) {
+        return new PageClient("http://127.0.0.1:" + port);
+    }
+
     /** Waits until a node has logged the address of its page. */
     static PageClient of(CapturedLog log, int which) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_S);

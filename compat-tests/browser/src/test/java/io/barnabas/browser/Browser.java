@@ -2,17 +2,23 @@ package io.barnabas.browser;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.ElementNotInteractableException;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
+import org.openqa.selenium.Platform;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -36,6 +42,7 @@ final class Browser implements AutoCloseable {
     private static final Path DOCS = Path.of("../../docs/images");
 
     private final ChromeDriver driver;
+    private final List<Pattern> allowedFailures = new ArrayList<>();
 
     private Browser(ChromeDriver driver) {
         this.driver = driver;
@@ -67,7 +74,7 @@ final class Browser implements AutoCloseable {
                 .usingAnyFreePort()
                 .build();
         var browser = new Browser(new ChromeDriver(service, options));
-        browser.driver.manage().window().setSize(new Dimension(1_280, 860));
+        browser.resize(1_280, 860);
         return browser;
     }
 
@@ -188,12 +195,53 @@ final class Browser implements AutoCloseable {
         Files.write(folder.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
     }
 
-    /** The errors in scripts and the violations of the page's policy. A slow cluster may leave some requests without answer. */
+    /** Declares that requests for this path may get this status, until the next call of {@link #complaints}. */
+    void allowFailure(String path, int status) {
+        allowedFailures.add(Pattern.compile("http://[^/]+" + Pattern.quote(path)
+                + "(\\?\\S*)? - Failed to load resource: the server responded with a status of " + status + " .*"));
+    }
+
+    /** The errors in scripts, the violations of the page's policy and the failed requests since the last call. */
     List<String> complaints() {
-        return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+        var complaints = driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)
-                .filter(message -> !message.contains("Failed to load resource"))
+                .filter(message -> allowedFailures.stream()
+                        .noneMatch(allowed -> allowed.matcher(message).matches()))
                 .toList();
+        allowedFailures.clear();
+        return complaints;
+    }
+
+    /** The text of each element that matches, including what its box has no room for. */
+    List<String> texts(String css) {
+        var texts = (List<?>) driver.executeScript(
+                "return [...document.querySelectorAll(arguments[0])].map(one => one.textContent)", css);
+        return texts.stream().map(String.class::cast).toList();
+    }
+
+    void back() {
+        driver.navigate().back();
+    }
+
+    void resize(int width, int height) {
+        driver.manage().window().setSize(new Dimension(width, height));
+    }
+
+    void downloadTo(Path folder) {
+        driver.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
+    }
+
+    /** What a paste into a text field would get. */
+    String clipboard() {
+        run("const field = document.body.appendChild(document.createElement('textarea'));"
+                + "field.id = 'paste';"
+                + "field.onpaste = event => window.pasted = event.clipboardData.getData('text/plain')");
+        type("#paste", Keys.chord(Platform.getCurrent().is(Platform.MAC) ? Keys.COMMAND : Keys.CONTROL, "v"));
+        // The driver would change the line ends of plain text.
+        var escaped =
+                (String) run("document.getElementById('paste').remove(); return encodeURIComponent(window.pasted)");
+        return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
     }
 
     @Override

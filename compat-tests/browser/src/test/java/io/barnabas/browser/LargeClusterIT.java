@@ -1,10 +1,13 @@
 package io.barnabas.browser;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -15,12 +18,20 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures how fast the page appears with 5,000 partitions and 500 groups. It must not take much longer than usual. */
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Checks what makes the page quick with 5,000 partitions and 500 groups: few requests, few bytes and few rows. */
 class LargeClusterIT {
     private static final int TOPICS = 500;
     private static final int TOPICS_AT_ONCE = 50;
     private static final int PARTITIONS = 10;
     private static final int GROUPS = 500;
+    /** Enough for a short description of each topic or group, but not of each partition. */
+    private static final int MAX_ANSWER_BYTES = 300 * Math.max(TOPICS, GROUPS);
+
+    private static final int MAX_FILE_BYTES = 256 << 10;
+    private static final int MAX_ROWS = 200;
 
     @TempDir
     Path home;
@@ -31,24 +42,42 @@ class LargeClusterIT {
                 var admin = Admin.create(patient(cluster.clientSettings()))) {
             fill(admin);
             try (var browser = Browser.start()) {
-                // The first page of a browser also starts the browser's own parts.
-                browser.open(cluster.page(1) + "metrics");
-                for (int round = 0; round < 3; round++) {
-                    measure(browser, cluster.page(1), "#/", "with 5,000 partitions");
-                    measure(browser, cluster.page(1), "#/topics", "topic-10");
-                    measure(browser, cluster.page(1), "#/groups", "group-10");
-                }
+                check(browser, cluster.page(1) + "#/", "with 5,000 partitions", Set.of("cluster", "topics"));
+                check(browser, cluster.page(1) + "#/topics", "topic-10", Set.of("topics"));
+                check(browser, cluster.page(1) + "#/groups", "group-10", Set.of("groups"));
             }
         }
     }
 
-    private static void measure(Browser browser, String page, String view, String text) {
+    /** @param needed the paths below /api/ that the view reads */
+    private static void check(Browser browser, String view, String text, Set<String> needed) {
         browser.open("about:blank");
-        browser.open(page + view);
+        browser.open(view);
         browser.awaitText(text);
-        // The browser counts from the moment at which it began to load the page.
-        var ms = (Number) browser.run("return performance.now()");
-        System.out.println(view + " appeared after " + ms.longValue() + " ms");
+        var loaded = (List<?>) browser.run("return performance.getEntriesByType('resource')"
+                + ".map(one => ({url: one.name, bytes: one.decodedBodySize}))");
+        Set<String> questions = new HashSet<>();
+        long fileBytes = 0;
+        for (var entry : loaded) {
+            var url = URI.create((String) ((Map<?, ?>) entry).get("url"));
+            long bytes = (Long) ((Map<?, ?>) entry).get("bytes");
+            if (url.getPath().startsWith("/api/")) {
+                questions.add(url.toString().substring(url.toString().indexOf("/api/") + "/api/".length()));
+                assertTrue(bytes <= MAX_ANSWER_BYTES, url + " has " + bytes + " bytes");
+            } else {
+                fileBytes += bytes;
+            }
+        }
+        // Each view repeats its requests and measures the traffic, so their number depends on the time, but not their
+        // URLs.
+        assertTrue(questions.containsAll(needed), view + " has asked for " + questions);
+        questions.removeAll(needed);
+        questions.removeAll(Set.of("traffic", "groups"));
+        assertEquals(Set.of(), questions, view + " needs no request for each topic or group");
+        assertTrue(fileBytes > 0 && fileBytes <= MAX_FILE_BYTES, "The files have " + fileBytes + " bytes");
+        long rows = (Long) browser.run(
+                "return Math.max(0, ...[...document.querySelectorAll('tbody, ul')].map(all => all.children.length))");
+        assertTrue(rows <= MAX_ROWS, view + " shows " + rows + " rows");
     }
 
     /** A slow machine may need minutes for so many files. */

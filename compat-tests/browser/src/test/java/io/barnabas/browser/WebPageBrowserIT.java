@@ -27,6 +27,8 @@ class WebPageBrowserIT {
     void aVisitorSeesEverything() throws Exception {
         try (var cluster = Cluster.start(home.resolve("cluster"), 3);
                 var browser = Browser.start()) {
+            // These views ask brokers and coordinators that may be too busy to answer in time.
+            List.of("/api/groups", "/api/group", "/api/records").forEach(path -> browser.allowFailure(path, 503));
             browser.open(cluster.page(1));
             browser.awaitText("There are no topics yet.");
             browser.awaitText("3 of 3");
@@ -67,6 +69,7 @@ class WebPageBrowserIT {
     private static void topicsAndRecords(Browser browser, Cluster cluster) throws Exception {
         browser.click("Topics");
         browser.awaitText("page-views");
+        assertTrue(browser.text().contains("compact"), "the list has the cleanup policy");
         browser.type("input[type=search]", "ord");
         browser.await("The filter must hide other topics", () -> !browser.text().contains("page-views"));
         browser.reload();
@@ -79,6 +82,10 @@ class WebPageBrowserIT {
         browser.choose("Values as", "JSON");
         browser.awaitText("\"currency\": \"EUR\"");
         browser.choose("Values as", "text");
+        browser.type("input[name=search]", "patient consumer", Keys.ENTER);
+        browser.awaitText("matches in");
+        browser.clickFirst("button.value");
+        browser.awaitText("Download");
         browser.screenshot("web-page-records");
         browser.choose("From", "an offset");
         browser.awaitText("Offset");
@@ -132,6 +139,11 @@ class WebPageBrowserIT {
         browser.awaitText("server.properties");
         browser.click("Defaults too");
         browser.awaitText("log.retention.hours");
+        assertEquals(
+                true,
+                browser.run("const [, value, , overridden] = document.querySelectorAll('th');"
+                        + " return value.offsetWidth > overridden.offsetWidth"),
+                "a value has more room than the value that it overrides");
     }
 
     private static void otherNodesShowTheSame(Browser browser, Cluster cluster) throws Exception {
