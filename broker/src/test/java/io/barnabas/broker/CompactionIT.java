@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -56,11 +56,11 @@ class CompactionIT {
             var topic = new ConfigResource(ConfigResource.Type.TOPIC, "latest");
             var change = new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET);
             admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
-            until(() -> read(broker).size() < RECORDS / 2);
+            Wait.until(() -> read(broker).size() < RECORDS / 2);
             produce(broker, RECORDS);
-            until(() -> read(broker).size() < RECORDS / 2);
+            Wait.until(() -> read(broker).size() < RECORDS / 2);
             assertLatest(read(broker));
-            until(() -> Files.exists(logDir.resolve("cleaner-offset-checkpoint")));
+            Wait.until(() -> Files.exists(logDir.resolve("cleaner-offset-checkpoint")));
         }
         try (var broker = TestBroker.start(logDir, settings)) {
             assertLatest(read(broker));
@@ -102,14 +102,6 @@ class CompactionIT {
         records.forEach((offset, text) -> assertEquals("key-" + offset % KEYS + " " + offset, text));
         for (long offset = 2L * RECORDS - KEYS; offset < 2L * RECORDS; offset++) {
             assertTrue(records.containsKey(offset), "offset " + offset + " is gone");
-        }
-    }
-
-    private static void until(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + 30_000_000_000L;
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "The condition was not met within 30 s");
-            Thread.sleep(20);
         }
     }
 }

@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BooleanSupplier;
 
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
@@ -17,6 +16,7 @@ import io.barnabas.protocol.message.DescribeConfigsRequest;
 import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -90,7 +90,7 @@ class ConfigsIT {
         alter(topic, "max.message.bytes", OpType.SET, "1000");
         assertInstanceOf(RecordTooLargeException.class, failureOf(5_000, "shrinking"));
         alter(topic, "max.message.bytes", OpType.DELETE, null);
-        await(() -> failureOf(5_000, "shrinking") == null);
+        Wait.until(() -> failureOf(5_000, "shrinking") == null);
     }
 
     @Test
@@ -98,13 +98,13 @@ class ConfigsIT {
         create("inheriting", Map.of());
         create("own", Map.of("max.message.bytes", "100000"));
         alter(BROKERS, "message.max.bytes", OpType.SET, "2000");
-        await(() -> failureOf(5_000, "inheriting") instanceof RecordTooLargeException);
+        Wait.until(() -> failureOf(5_000, "inheriting") instanceof RecordTooLargeException);
         assertNull(failureOf(5_000, "own"));
         assertEquals(
                 ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG,
                 entry(BROKER, "message.max.bytes").source());
         alter(BROKER, "message.max.bytes", OpType.SET, "9000");
-        await(() -> failureOf(5_000, "inheriting") == null);
+        Wait.until(() -> failureOf(5_000, "inheriting") == null);
         assertEquals("9000", entry(BROKER, "message.max.bytes").value());
         alter(BROKER, "message.max.bytes", OpType.DELETE, null);
         alter(BROKERS, "message.max.bytes", OpType.DELETE, null);
@@ -346,14 +346,6 @@ class ConfigsIT {
             return e.getCause();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
-        }
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "gave up waiting");
-            Thread.sleep(20);
         }
     }
 }

@@ -6,8 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.Batches;
@@ -34,6 +32,7 @@ import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
 import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -186,7 +185,7 @@ class FailedDirIT {
             assertOffline(client, there);
             assertServed(client, 1 - there);
             // The controller knows the directory of the partition, and tries to elect another leader.
-            await(() -> leaderEpoch(client, there) > 0);
+            Wait.until(() -> leaderEpoch(client, there) > 0);
             assertEquals(1, log.lines("goes offline").size(), log.lines().toString());
             assertTrue(log.lines("goes offline").get(0).contains(second.toString()));
             // The health check fails, because a restart might repair the directory. The broker stays ready, because
@@ -255,10 +254,10 @@ class FailedDirIT {
             createTopic(client);
             assertServed(client, 0);
             assertEquals(0, move(client, second));
-            await(() -> Files.exists(second.resolve("t-0")));
+            Wait.until(() -> Files.exists(second.resolve("t-0")));
             assertEquals(0, move(client, third));
-            await(() -> Files.exists(third.resolve("t-0")));
-            await(() -> !Files.exists(second.resolve("t-0")));
+            Wait.until(() -> Files.exists(third.resolve("t-0")));
+            Wait.until(() -> !Files.exists(second.resolve("t-0")));
         }
         copy(third.resolve("t-0"), second.resolve("t-0"));
         try (var broker = TestBroker.start(first, Map.of("log.dirs", first + "," + third));
@@ -310,14 +309,6 @@ class FailedDirIT {
                 .partitions()
                 .get(0)
                 .errorCode();
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "The condition was not met in time");
-            TimeUnit.MILLISECONDS.sleep(5);
-        }
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.barnabas.protocol.message.JoinGroupRequest;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -433,11 +434,7 @@ class GroupOperationsIT {
     }
 
     private static void await(Condition condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_S);
-        while (!condition.holds()) {
-            assertTrue(System.nanoTime() < deadline, "The condition was not met in time");
-            Thread.sleep(20);
-        }
+        Wait.until("the condition holds", Duration.ofSeconds(DEADLINE_S), condition::holds);
     }
 
     private void create(String topic, int partitions) throws Exception {

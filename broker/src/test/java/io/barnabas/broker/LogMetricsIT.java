@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import io.barnabas.broker.admin.LogMetrics;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -45,14 +46,14 @@ class LogMetricsIT {
         try (var log = CapturedLog.of("io.barnabas");
                 var broker = TestBroker.start(logDir, SETTINGS);
                 var admin = Admin.create(broker.clientSettings())) {
-            await(() -> !log.lines("/readyz are at").isEmpty());
+            Wait.until(() -> !log.lines("/readyz are at").isEmpty());
             url = url(log.lines("/readyz are at").get(0));
             var configs = Map.of("cleanup.policy", "compact", "internal.segment.bytes", "2000", "flush.messages", "10");
             admin.createTopics(List.of(new NewTopic("t", 2, (short) 1).configs(configs)))
                     .all()
                     .get(20, TimeUnit.SECONDS);
             produce(broker);
-            await(() -> metric("kafka_log_logcleaner_cleaner_recopy_percent") > 0);
+            Wait.until(() -> metric("kafka_log_logcleaner_cleaner_recopy_percent") > 0);
             assertTrue(metric("kafka_log_logcleaner_cleaner_recopy_percent") < 100);
             assertEquals(100, metric("kafka_log_log_logendoffset{topic=\"t\",partition=\"1\",}"));
             assertEquals(0, metric("kafka_log_log_logendoffset{topic=\"t\",partition=\"0\",}"));
@@ -89,7 +90,7 @@ class LogMetricsIT {
         try (var log = CapturedLog.of("io.barnabas");
                 var broker = TestBroker.start(logDir, SETTINGS);
                 var admin = Admin.create(broker.clientSettings())) {
-            await(() -> !log.lines("/readyz are at").isEmpty());
+            Wait.until(() -> !log.lines("/readyz are at").isEmpty());
             url = url(log.lines("/readyz are at").get(0));
             admin.createTopics(List.of(new NewTopic("t", LogMetrics.MAX_PARTITIONS, (short) 1)))
                     .all()
@@ -135,17 +136,5 @@ class LogMetricsIT {
                 .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(name + " is not in\n" + page));
-    }
-
-    private interface Condition {
-        boolean holds() throws Exception;
-    }
-
-    private static void await(Condition condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.holds()) {
-            assertTrue(System.nanoTime() < deadline, "The condition was not met in time");
-            Thread.sleep(20);
-        }
     }
 }

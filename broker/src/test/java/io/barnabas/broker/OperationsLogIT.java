@@ -12,11 +12,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -147,7 +147,7 @@ class OperationsLogIT {
                         1,
                         log.lines("WARN offsets.topic.replication.factor is 3").size(),
                         log.lines()::toString);
-                await(() -> {
+                Wait.until(() -> {
                     consumer.poll(Duration.ofMillis(50));
                     return !log.lines("__consumer_offsets was not created").isEmpty();
                 });
@@ -161,13 +161,13 @@ class OperationsLogIT {
                     var consumer = consumer(broker)) {
                 assertEquals(
                         1, log.lines("WARN offsets.topic.replication.factor").size());
-                await(() -> {
+                Wait.until(() -> {
                     consumer.poll(Duration.ofMillis(50));
                     return !log.lines("Coordinators are ready").isEmpty();
                 });
             }
             try (var broker = TestBroker.start(logDir, Map.of("offsets.topic.num.partitions", "50"))) {
-                await(() -> !log.lines("Coordinators are ready for partitions 0-49 of __consumer_offsets")
+                Wait.until(() -> !log.lines("Coordinators are ready for partitions 0-49 of __consumer_offsets")
                         .isEmpty());
             }
         }
@@ -181,7 +181,7 @@ class OperationsLogIT {
                 var broker = TestBroker.start(logDir, Map.of("admin.listeners", "127.0.0.1:0"));
                 var admin = Admin.create(broker.clientSettings())) {
             create(admin, "t", 3);
-            await(() -> !log.lines("/readyz are at").isEmpty());
+            Wait.until(() -> !log.lines("/readyz are at").isEmpty());
             var found = url.matcher(log.lines("/readyz are at").get(0));
             assertTrue(found.find());
             for (var path : List.of("/healthz", "/readyz")) {
@@ -198,14 +198,6 @@ class OperationsLogIT {
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of("t"));
         return consumer;
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "The condition was not met in time");
-            Thread.sleep(20);
-        }
     }
 
     private static void create(Admin admin, String topic, int partitions) throws Exception {

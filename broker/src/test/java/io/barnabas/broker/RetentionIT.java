@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -47,15 +47,15 @@ class RetentionIT {
             assertEquals(0, earliest(admin));
 
             set(admin, "retention.bytes", "1300000");
-            until(() -> earliest(admin) > 0);
+            Wait.until(() -> earliest(admin) > 0);
             long afterSize = earliest(admin);
             assertTrue(afterSize < 5, "all gone at " + afterSize);
 
             set(admin, "retention.ms", "1");
-            until(() -> earliest(admin) == 5);
-            until(() -> segments().equals(List.of("00000000000000000005.log")));
+            Wait.until(() -> earliest(admin) == 5);
+            Wait.until(() -> segments().equals(List.of("00000000000000000005.log")));
             produce(broker, 1, 10);
-            until(() -> earliest(admin) == 6);
+            Wait.until(() -> earliest(admin) == 6);
         }
     }
 
@@ -88,14 +88,6 @@ class RetentionIT {
                     .filter(name -> name.contains(".log"))
                     .sorted()
                     .toList();
-        }
-    }
-
-    private static void until(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + 30_000_000_000L;
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "The condition was not met within 30 s");
-            Thread.sleep(20);
         }
     }
 }

@@ -23,6 +23,7 @@ import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -224,13 +225,7 @@ final class Nodes implements AutoCloseable {
     }
 
     static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-        while (!condition.call()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new AssertionError("Waited in vain for " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        Wait.until(what, Duration.ofSeconds(PATIENCE_S), condition);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.barnabas.broker.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.storage.testing.Wait;
 
 /** Nodes of one cluster in this JVM, each of which a test starts with a configuration of its own. Ids begin at 1. */
 public final class TestNodes implements AutoCloseable {
@@ -93,13 +95,7 @@ public final class TestNodes implements AutoCloseable {
     }
 
     public static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_S);
-        while (!condition.call()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new AssertionError("Waited in vain until " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+        Wait.until(what, Duration.ofSeconds(DEADLINE_S), condition);
     }
 
     /** Stops the nodes. Those that still wait for a controller stop if they ever get one. */

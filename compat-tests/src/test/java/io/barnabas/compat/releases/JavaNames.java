@@ -39,7 +39,8 @@ final class JavaNames {
     }
 
     private static String javap(Path classes) throws IOException {
-        try (var files = Files.walk(classes)) {
+        // Classes in the packages below are public only for the class loader of the broker.
+        try (var files = Files.list(classes.resolve("io/barnabas/junit"))) {
             var arguments = Stream.concat(
                     Stream.of("-protected"), files.map(Path::toString).filter(file -> file.endsWith(".class")));
             var text = new StringWriter();
