@@ -32,7 +32,7 @@ final class Transactions {
 
     private final TopicLogs logs;
     private final Budget budget;
-    private final Map<ShownRecord, State> states = new IdentityHashMap<>();
+    private final IdentityHashMap<ShownRecord, State> states = new IdentityHashMap<>();
 
     private Transactions(TopicLogs logs, Budget budget) {
         this.logs = logs;

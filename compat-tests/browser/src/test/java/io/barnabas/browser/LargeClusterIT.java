@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -62,7 +63,7 @@ class LargeClusterIT {
             var url = URI.create((String) ((Map<?, ?>) entry).get("url"));
             long bytes = (Long) ((Map<?, ?>) entry).get("bytes");
             if (url.getPath().startsWith("/api/")) {
-                questions.add(url.toString().substring(url.toString().indexOf("/api/") + "/api/".length()));
+                questions.add(url.getPath().substring("/api/".length()) + Objects.toString(url.getQuery(), ""));
                 assertTrue(bytes <= MAX_ANSWER_BYTES, url + " has " + bytes + " bytes");
             } else {
                 fileBytes += bytes;
