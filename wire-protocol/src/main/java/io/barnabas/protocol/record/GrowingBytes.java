@@ -41,6 +41,13 @@ final class GrowingBytes extends OutputStream {
         return true;
     }
 
+    /** Makes room in one step. Otherwise the byte that follows a large value would double the array. */
+    void reserve(int more) {
+        if (maxBytes == NO_LIMIT) {
+            ensure(more);
+        }
+    }
+
     /** The number of bytes that were written, whether or not they were kept. */
     long writtenBytes() {
         return size + droppedBytes;

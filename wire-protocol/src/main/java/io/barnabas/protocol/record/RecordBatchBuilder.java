@@ -143,21 +143,24 @@ public final class RecordBatchBuilder {
             timestampKnown = true;
             baseTimestamp = timestampMs;
         }
+        long timestampDelta = timestampMs - baseTimestamp;
+        int sizeBytes = Math.toIntExact(
+                1 + Varint.sizeOf(timestampDelta) + Varint.sizeOf(delta) + contentBytes(key, value, headers));
         body.reset(0);
-        body.write(0);
-        body.varlong(timestampMs - baseTimestamp);
-        body.varint(delta);
-        bytes(key);
-        bytes(value);
-        body.varint(headers.size());
+        var to = compression == Compression.NONE ? out : body;
+        to.reserve(Varint.sizeOf(sizeBytes) + sizeBytes);
+        to.varint(sizeBytes);
+        to.write(0);
+        to.varlong(timestampDelta);
+        to.varint(delta);
+        bytes(key, to);
+        bytes(value, to);
+        to.varint(headers.size());
         for (var header : headers) {
-            bytes(header.key());
-            bytes(header.value());
+            bytes(header.key(), to);
+            bytes(header.value(), to);
         }
-        if (compression == Compression.NONE) {
-            out.varint(body.size());
-            out.write(body.array(), 0, body.size());
-        } else {
+        if (compression != Compression.NONE) {
             compress();
         }
         lastOffsetDelta = delta;
@@ -166,12 +169,25 @@ public final class RecordBatchBuilder {
         return this;
     }
 
-    private void bytes(ByteBuffer content) {
+    /** The bytes that key, value and headers of a record take before compression, with their lengths. */
+    public static long contentBytes(ByteBuffer key, ByteBuffer value, List<Header> headers) {
+        long sizeBytes = sizeOf(key) + sizeOf(value) + Varint.sizeOf(headers.size());
+        for (var header : headers) {
+            sizeBytes += sizeOf(header.key()) + sizeOf(header.value());
+        }
+        return sizeBytes;
+    }
+
+    private static long sizeOf(ByteBuffer content) {
+        return content == null ? Varint.sizeOf(-1) : (long) Varint.sizeOf(content.remaining()) + content.remaining();
+    }
+
+    private static void bytes(ByteBuffer content, GrowingBytes to) {
         if (content == null) {
-            body.varint(-1);
+            to.varint(-1);
         } else {
-            body.varint(content.remaining());
-            body.put(content);
+            to.varint(content.remaining());
+            to.put(content);
         }
     }
 
@@ -180,12 +196,6 @@ public final class RecordBatchBuilder {
             if (compressor == null) {
                 compressor = compression.compress(out, level);
             }
-            int rest = Varint.zigzag(body.size());
-            while ((rest & ~0x7f) != 0) {
-                compressor.write(rest & 0x7f | 0x80);
-                rest >>>= 7;
-            }
-            compressor.write(rest);
             compressor.write(body.array(), 0, body.size());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,19 +1,19 @@
 package io.barnabas.broker.client;
 
-import java.io.IOException;
-import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.Nodes.Lane;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -28,7 +28,7 @@ import io.barnabas.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
- * Sends requests to the brokers of a cluster and waits for the responses. It repeats a request after a temporary error,
+ * Sends requests to the nodes of a cluster and waits for the responses. It repeats a request after a temporary error,
  * for example while a coordinator is still loading, and after a lost connection.
  *
  * <p>All methods throw {@link ApiException} with a sentence for the user if there is no response. The caller must check
@@ -37,64 +37,62 @@ import io.barnabas.protocol.wire.ApiMessage;
 public final class Client implements AutoCloseable {
     /** The time that brokers get to handle a request. */
     public static final int REQUEST_TIMEOUT_MS = 30_000;
+    /** A client waits this much longer than the timeout in a request, to get the broker's own answer to it. */
+    static final int RESPONSE_MARGIN_MS = 10_000;
 
-    private static final int PAUSE_MS = 100;
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
-    private static final Set<ErrorCode> TEMPORARY = EnumSet.of(
-            ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-            ErrorCode.COORDINATOR_NOT_AVAILABLE,
-            ErrorCode.NOT_COORDINATOR,
-            ErrorCode.NOT_CONTROLLER);
 
-    private final List<HostPort> bootstrap;
-    private final String clientId;
-    private final int connectMs;
-    private final int retryMs;
-    private final int responseMs;
-    private final Map<Integer, HostPort> addresses = new HashMap<>();
-    /** The addresses that {@link #useAddress} has set. */
-    private final Map<Integer, HostPort> fixedAddresses = new HashMap<>();
+    /**
+     * The time limits of a client.
+     *
+     * @param connectMs how long to retry while no broker answers. With 0, it does not wait for a controller either
+     * @param retryMs how long to retry after temporary errors
+     * @param responseMs how long a node may be silent before the connection is closed
+     * @param callMs after this time a call ends, even in the middle of an attempt
+     */
+    public record Limits(int connectMs, int retryMs, int responseMs, int callMs) {
+        /** Limits with which a call retries everything for this long, and then ends. */
+        public static Limits within(int ms) {
+            return new Limits(ms, ms, ms, ms);
+        }
 
-    private final Map<Integer, Connection> connections = new HashMap<>();
+        /** Limits with which a call makes one attempt. */
+        static Limits once(int responseMs) {
+            return new Limits(0, 0, responseMs, responseMs);
+        }
+    }
+
+    private final Network network;
+    private final Nodes nodes;
+    private final Patience patience;
     private final Map<String, Integer> coordinators = new HashMap<>();
-    private Connection first;
     private boolean talksToControllers;
-    private Consumer<String> notices = notice -> {};
+
+    /** A client that waits longer for a response than the timeout in any request. */
+    public Client(List<HostPort> bootstrap, String clientId, int connectMs, int retryMs) {
+        this(bootstrap, clientId, connectMs, retryMs, REQUEST_TIMEOUT_MS + RESPONSE_MARGIN_MS);
+    }
+
+    /** A client that lets each attempt run to its end. */
+    public Client(List<HostPort> bootstrap, String clientId, int connectMs, int retryMs, int responseMs) {
+        this(bootstrap, clientId, new Limits(connectMs, retryMs, responseMs, Integer.MAX_VALUE));
+    }
 
     /**
      * Connects when it is first used.
      *
-     * @param bootstrap the brokers to contact first; one of them must respond
-     * @param connectMs how long to retry while none of them responds
-     * @param retryMs how long to retry after temporary errors
+     * @param bootstrap the nodes to contact first; one of them must respond
      */
-    public Client(List<HostPort> bootstrap, String clientId, int connectMs, int retryMs) {
-        // This is longer than the timeout in any request.
-        this(bootstrap, clientId, connectMs, retryMs, REQUEST_TIMEOUT_MS + 10_000);
+    public Client(List<HostPort> bootstrap, String clientId, Limits limits) {
+        network = new Network(clientId, limits.responseMs());
+        nodes = new Nodes(network, bootstrap);
+        patience = new Patience(network, limits);
     }
 
-    /** @param responseMs how long to wait for a response before the connection is closed */
-    public Client(List<HostPort> bootstrap, String clientId, int connectMs, int retryMs, int responseMs) {
-        this.bootstrap = bootstrap;
-        this.clientId = clientId;
-        this.connectMs = connectMs;
-        this.retryMs = retryMs;
-        this.responseMs = responseMs;
-    }
-
-    /**
-     * Sets an address at which to connect to a broker, instead of its advertised address. Call this before the first
-     * request.
-     */
+    /** Sets an address at which to connect to a broker, instead of its advertised address. */
     public void useAddress(int nodeId, HostPort address) {
-        fixedAddresses.put(nodeId, address);
-        addresses.put(nodeId, address);
-    }
-
-    /** Passes a sentence to the user when brokers take long to answer. Call this before the first request. */
-    public void onLongWait(Consumer<String> newNotices) {
-        notices = newNotices;
+        nodes.fix(nodeId, address);
     }
 
     /**
@@ -105,73 +103,91 @@ public final class Client implements AutoCloseable {
         talksToControllers = true;
     }
 
-    /** Describes the brokers, or the controllers after {@link #useControllers}, and updates their addresses. */
-    public DescribeClusterResponse describeCluster() {
-        return withRetries(this::askForNodes);
+    /** Passes a sentence to the user when brokers take long to answer. */
+    public void onLongWait(Consumer<String> notices) {
+        patience.onLongWait(notices);
     }
 
-    private DescribeClusterResponse askForNodes() {
-        DescribeClusterResponse cluster =
-                call(first(), new DescribeClusterRequest().endpointType(talksToControllers ? CONTROLLERS : BROKERS));
-        check(cluster.errorCode(), cluster.errorMessage());
-        cluster.brokers().forEach(node -> rememberAddress(node.brokerId(), node.host(), node.port()));
-        return cluster;
+    /** Lets all calls fail instead of waiting while a condition holds, such as that the user has pressed Ctrl-C. */
+    public void giveUpWhen(BooleanSupplier condition) {
+        patience.giveUpWhen(condition);
     }
 
-    private Connection activeController() {
-        int active = askForNodes().controllerId();
-        if (!addresses.containsKey(active)) {
-            throw new ApiException(ErrorCode.NETWORK_EXCEPTION, "No controller is active.");
-        }
-        return node(active);
-    }
-
-    private void rememberAddress(int nodeId, String host, int port) {
-        addresses.put(nodeId, fixedAddresses.getOrDefault(nodeId, new HostPort(host, port)));
+    /** Lets calls fail at once if no broker answers, as a health check should. Returns this client. */
+    public Client failAtOnce() {
+        var limits = patience.limits();
+        patience.limits(new Limits(0, limits.retryMs(), limits.responseMs(), limits.callMs()));
+        return this;
     }
 
     public int retryMs() {
-        return retryMs;
+        return patience.limits().retryMs();
     }
 
     /** Sends a request to any broker. Brokers forward requests that need the controller. */
     public <R extends ApiMessage> R ask(ApiMessage request) {
-        return withRetries(() -> call(talksToControllers ? activeController() : first(), request));
+        return retrying(() -> call(talksToControllers ? activeController() : any(), request));
     }
 
-    /** Sends a request to one broker. */
+    /** Sends a request to one node, and repeats it while that node is loading. */
     public <R extends ApiMessage> R ask(int nodeId, ApiMessage request) {
-        return call(node(nodeId), request);
+        findAddress(nodeId);
+        return patience.retrying(
+                () -> call(node(nodeId), request), response -> has(response, Errors::isLoading), error -> false);
     }
 
     /** Sends a request to the coordinator of a group. */
     public <R extends ApiMessage> R askCoordinator(String group, ApiMessage request) {
-        return withRetries(() -> {
+        return retrying(() -> {
             int node = coordinator(group);
             // Look up the coordinator again if this broker has stopped or is no longer the coordinator.
             coordinators.remove(group);
             R response = call(node(node), request);
-            if (!isTemporary(response)) {
+            if (!has(response, Errors::missedItsNode)) {
                 coordinators.put(group, node);
             }
             return response;
         });
     }
 
+    /** Sends a request to each of several brokers at the same time. A broker that does not answer is left out. */
+    public Map<Integer, ApiMessage> askAll(Map<Integer, ? extends ApiMessage> requests) {
+        if (requests.keySet().stream().anyMatch(node -> node >= 0 && !nodes.knows(node))) {
+            metadata(List.of(), false);
+        }
+        return patience.retrying(() -> callAll(requests), responses -> false, error -> false);
+    }
+
+    private Map<Integer, ApiMessage> callAll(Map<Integer, ? extends ApiMessage> requests) {
+        Map<Integer, Connection> connections = new LinkedHashMap<>();
+        Map<Integer, Exchange<ApiMessage>> exchanges = new HashMap<>();
+        requests.forEach((node, request) -> {
+            if (nodes.knows(node)) {
+                connections.put(node, nodes.to(node, Lane.OTHER));
+                exchanges.put(node, connections.get(node).send(request, responseMs()));
+            }
+        });
+        Map<Integer, ApiMessage> responses = new LinkedHashMap<>();
+        connections.forEach((node, connection) -> {
+            var exchange = exchanges.get(node);
+            await(connection, exchange::isDone);
+            if (exchange.failure() == null || exchange.failure().error() != ErrorCode.NETWORK_EXCEPTION) {
+                responses.put(node, exchange.response());
+            }
+        });
+        return responses;
+    }
+
     /** The broker that coordinates a group. */
     public int coordinator(String group) {
         if (!coordinators.containsKey(group)) {
-            coordinators.put(group, findCoordinator(group));
+            FindCoordinatorResponse response = ask(new FindCoordinatorRequest().coordinatorKeys(List.of(group)));
+            var found = response.coordinators().get(0);
+            check(found.errorCode(), found.errorMessage());
+            nodes.remember(found.nodeId(), found.host(), found.port());
+            coordinators.put(group, found.nodeId());
         }
         return coordinators.get(group);
-    }
-
-    private int findCoordinator(String group) {
-        FindCoordinatorResponse response = ask(new FindCoordinatorRequest().coordinatorKeys(List.of(group)));
-        var found = response.coordinators().get(0);
-        check(found.errorCode(), found.errorMessage());
-        rememberAddress(found.nodeId(), found.host(), found.port());
-        return found.nodeId();
     }
 
     /**
@@ -181,16 +197,33 @@ public final class Client implements AutoCloseable {
      * @param create whether a broker may create topics that do not exist, if its configuration allows that
      */
     public MetadataResponse metadata(List<String> topics, boolean create) {
-        var request = new MetadataRequest().allowAutoTopicCreation(create);
-        request.topics(
-                topics == null
-                        ? null
-                        : topics.stream()
-                                .map(name -> new MetadataRequest.MetadataRequestTopic().name(name))
-                                .toList());
-        MetadataResponse response = ask(request);
-        response.brokers().forEach(broker -> rememberAddress(broker.nodeId(), broker.host(), broker.port()));
+        MetadataResponse response = ask(metadataRequest(topics, create));
+        remember(response);
         return response;
+    }
+
+    static MetadataRequest metadataRequest(List<String> topics, boolean create) {
+        return new MetadataRequest()
+                .allowAutoTopicCreation(create)
+                .topics(
+                        topics == null
+                                ? null
+                                : topics.stream()
+                                        .map(name -> new MetadataRequest.MetadataRequestTopic().name(name))
+                                        .toList());
+    }
+
+    void remember(MetadataResponse response) {
+        response.brokers().forEach(broker -> nodes.remember(broker.nodeId(), broker.host(), broker.port()));
+    }
+
+    /** Describes the brokers, or the controllers after {@link #useControllers}, and updates their addresses. */
+    public DescribeClusterResponse describeCluster() {
+        var request = new DescribeClusterRequest().endpointType(talksToControllers ? CONTROLLERS : BROKERS);
+        DescribeClusterResponse cluster = retrying(() -> call(any(), request));
+        check(cluster.errorCode(), cluster.errorMessage());
+        cluster.brokers().forEach(node -> nodes.remember(node.brokerId(), node.host(), node.port()));
+        return cluster;
     }
 
     /** The brokers that are running, by id. */
@@ -205,7 +238,7 @@ public final class Client implements AutoCloseable {
         var silent = new TreeSet<Integer>();
         for (var broker : brokers()) {
             try {
-                node(broker.nodeId());
+                versions(broker.nodeId());
             } catch (ApiException e) {
                 silent.add(broker.nodeId());
             }
@@ -213,136 +246,116 @@ public final class Client implements AutoCloseable {
         return silent;
     }
 
-    /** The APIs and versions that a broker supports. */
+    /** The APIs and versions that a node supports. */
     public ApiVersionsResponse versions(int nodeId) {
-        return node(nodeId).supported();
+        findAddress(nodeId);
+        return patience.retrying(() -> node(nodeId).supported(), versions -> false, error -> false);
     }
 
     /** Whether the broker that gets the next request knows an API in this version. */
     public boolean supports(ApiKey api, int version) {
-        return first().supported().apiKeys().stream()
+        return retrying(() -> any().supported()).apiKeys().stream()
                 .anyMatch(known -> known.apiKey() == api.id() && known.maxVersion() >= version);
     }
 
-    /** The connection to a broker, for several requests at the same time. */
-    Connection node(int nodeId) {
-        var connection = connections.get(nodeId);
-        if (connection == null) {
-            if (!addresses.containsKey(nodeId) && talksToControllers) {
-                describeCluster();
-            } else if (!addresses.containsKey(nodeId)) {
-                metadata(List.of(), false);
-            }
-            var address = addresses.get(nodeId);
-            if (address == null) {
-                throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "Broker " + nodeId + " is not running.");
-            }
-            try {
-                connection = new Connection(address, clientId, responseMs, notices);
-            } catch (IOException e) {
-                throw new ApiException(
-                        ErrorCode.NETWORK_EXCEPTION,
-                        "Broker " + nodeId + " does not answer at " + address + ", its advertised address: " + reason(e)
-                                + ".");
-            }
-            connections.put(nodeId, connection);
+    Network network() {
+        return network;
+    }
+
+    Nodes nodes() {
+        return nodes;
+    }
+
+    Patience patience() {
+        return patience;
+    }
+
+    int responseMs() {
+        return patience.limits().responseMs();
+    }
+
+    private Connection any() {
+        return nodes.any(patience.waiting());
+    }
+
+    private Connection activeController() {
+        int active = describeCluster().controllerId();
+        if (!nodes.knows(active)) {
+            throw new ApiException(ErrorCode.NOT_CONTROLLER, ControllerProbe.ABSENT);
+        }
+        return node(active);
+    }
+
+    private void findAddress(int nodeId) {
+        if (!nodes.knows(nodeId) && talksToControllers) {
+            describeCluster();
+        } else if (!nodes.knows(nodeId)) {
+            metadata(List.of(), false);
+        }
+        if (!nodes.knows(nodeId)) {
+            throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, name(nodeId) + " is not running.");
+        }
+    }
+
+    private Connection node(int nodeId) {
+        var connection = nodes.to(nodeId, Lane.OTHER);
+        await(connection, connection::isReady);
+        if (!connection.isReady()) {
+            throw new ApiException(
+                    ErrorCode.NETWORK_EXCEPTION,
+                    name(nodeId) + " does not answer at " + connection.address() + ", its advertised address: "
+                            + connection.failure() + ".");
         }
         return connection;
     }
 
-    /** Closes a connection that failed, so that the next request opens another. */
-    ApiException lost(Connection connection, IOException cause) {
-        connection.close();
-        connections.values().remove(connection);
-        if (connection == first) {
-            first = null;
-        }
-        return new ApiException(
-                ErrorCode.NETWORK_EXCEPTION,
-                "The connection to " + connection.address() + " was lost: " + reason(cause) + ".");
+    private String name(int nodeId) {
+        return (talksToControllers ? "Controller " : "Broker ") + nodeId;
     }
 
-    private Connection first() {
-        long deadline = System.nanoTime() + connectMs * 1_000_000L;
-        boolean hasNotified = connectMs == 0;
-        while (first == null) {
-            List<String> refusals = new ArrayList<>();
-            Set<HostPort> candidates = new LinkedHashSet<>(bootstrap);
-            candidates.addAll(addresses.values());
-            for (var address : candidates) {
-                try {
-                    first = new Connection(address, clientId, responseMs, notices);
-                    return first;
-                } catch (IOException e) {
-                    refusals.add(address + " (" + reason(e)
-                            + (e instanceof SocketTimeoutException ? ", perhaps it is still starting" : "") + ")");
-                }
-            }
-            var problem = "No broker answers at " + String.join(", ", refusals) + ".";
-            if (!pause(deadline)) {
-                throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, problem);
-            }
-            if (!hasNotified) {
-                hasNotified = true;
-                notices.accept(problem + " Trying again for " + connectMs / 1_000 + " s ...");
-            }
-        }
-        return first;
-    }
-
-    @SuppressWarnings("unchecked")
     private <R extends ApiMessage> R call(Connection connection, ApiMessage request) {
-        try {
-            return (R) connection.call(request);
-        } catch (IOException e) {
-            throw lost(connection, e);
+        Exchange<R> exchange = connection.send(request, responseMs());
+        try (var probe = new ControllerProbe(network, connection.address(), request)) {
+            await(connection, () -> {
+                if (!exchange.isDone() && probe.findsNoController()) {
+                    missController(connection);
+                }
+                return exchange.isDone();
+            });
         }
+        return exchange.response();
     }
 
-    private <R extends ApiMessage> R withRetries(Supplier<R> call) {
-        long deadline = deadline();
-        while (true) {
-            try {
-                R response = call.get();
-                if (!isTemporary(response) || !pause(deadline)) {
-                    return response;
-                }
-            } catch (ApiException e) {
-                // Another broker may respond, so try again.
-                if (e.error() != ErrorCode.NETWORK_EXCEPTION || !pause(deadline)) {
-                    throw e;
-                }
+    private void missController(Connection connection) {
+        if (patience.limits().connectMs() == 0) {
+            connection.close();
+            throw new ApiException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    ControllerProbe.ABSENT + " The request may still take effect if one becomes active soon.");
+        }
+        patience.tell(ControllerProbe.ABSENT + " Waiting for one ...");
+    }
+
+    private void await(Connection connection, BooleanSupplier isDone) {
+        var waiting = patience.waiting();
+        while (connection.isOpen() && !isDone.getAsBoolean()) {
+            if (!waiting.test(connection)) {
+                connection.giveUp();
             }
         }
     }
 
-    private static boolean isTemporary(ApiMessage response) {
-        boolean[] temporary = new boolean[1];
-        response.errorCodes(code -> temporary[0] |= TEMPORARY.contains(ErrorCode.of((short) code)));
-        return temporary[0];
+    private <R extends ApiMessage> R retrying(Supplier<R> attempt) {
+        return patience.retrying(
+                attempt,
+                response -> has(response, Errors::missedItsNode),
+                error -> Errors.missedItsNode(error) || error == ErrorCode.BROKER_NOT_AVAILABLE);
     }
 
-    /** The time at which retries must end; an argument of {@link #pause}. */
-    long deadline() {
-        return System.nanoTime() + retryMs * 1_000_000L;
-    }
-
-    /** Waits a moment before the next attempt; false if the deadline has passed. */
-    static boolean pause(long deadline) {
-        if (System.nanoTime() - deadline >= 0) {
-            return false;
-        }
-        sleepBriefly();
-        return true;
-    }
-
-    /** Waits a moment. */
-    static void sleepBriefly() {
-        try {
-            Thread.sleep(PAUSE_MS);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts the programs that use this client", e);
-        }
+    private static boolean has(ApiMessage response, Predicate<ErrorCode> kind) {
+        boolean[] found = new boolean[1];
+        response.errorCodes(code -> found[0] |= kind.test(ErrorCode.of((short) code)));
+        return found[0];
     }
 
     /**
@@ -362,21 +375,8 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    private static String reason(IOException e) {
-        if (e instanceof SocketTimeoutException) {
-            return "it did not answer in time";
-        }
-        if (e instanceof java.net.UnknownHostException) {
-            return "there is no host with this name";
-        }
-        return e.getMessage() == null ? "the broker closed the connection" : e.getMessage();
-    }
-
     @Override
     public void close() {
-        if (first != null) {
-            first.close();
-        }
-        connections.values().forEach(Connection::close);
+        network.close();
     }
 }

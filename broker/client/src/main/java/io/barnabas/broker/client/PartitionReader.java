@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
+import io.barnabas.broker.client.Nodes.Lane;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -13,184 +16,264 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
-import io.barnabas.protocol.record.OversizedRecordException;
+import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.record.Record;
-import io.barnabas.protocol.record.RecordBatches;
 import io.barnabas.protocol.record.TimestampType;
+import io.barnabas.protocol.wire.ApiMessage;
 
-/** Reads partitions from their leaders, each from its own position on. */
-public final class PartitionReader {
-    private static final int MAX_BYTES = 8 << 20;
-    private static final int MAX_PARTITION_BYTES = 1 << 20;
+/**
+ * Reads partitions from their leaders, each from its own position on. Each leader has its own request under way, so a
+ * partition whose leader is missing or silent only holds up itself. A topic that was deleted and created again is read
+ * from its first record.
+ */
+public final class PartitionReader implements RecordSource {
     /** The epoch of a request that begins no fetch session. */
     private static final int NO_SESSION = -1;
 
     /** Receives the records. */
     @FunctionalInterface
     public interface Sink {
-        /** @return false to end the poll before this record; the next poll begins with it */
+        /** Takes a record, or returns false to end the poll before it; the next poll then begins with it. */
         boolean accept(TopicPartition partition, Record record, TimestampType type);
     }
 
+    private record Request(
+            Exchange<ApiMessage> exchange, Map<TopicPartition, ReadPosition> asked, Map<Uuid, String> names) {}
+
     private final Client client;
-    private final Topics topics;
-    private final boolean committed;
+    private final Leaders leaders;
+    private final ReaderSettings settings;
     /** The partition that had no records for the longest time comes first, so that none waits for the others forever. */
-    private final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
+    private final Map<TopicPartition, ReadPosition> positions = new LinkedHashMap<>();
 
-    private final Map<TopicPartition, Integer> leaderEpochs = new HashMap<>();
-    private long lastAnswer = System.nanoTime();
-    /** Where to continue if an offset no longer exists. */
-    private long reset = Topics.EARLIEST;
+    private final Map<Integer, Request> byLeader = new LinkedHashMap<>();
 
-    private long maxHeapBytes = Long.MAX_VALUE;
-    private boolean skipped;
-
-    /** @param committed whether to leave out records of transactions that are open or were aborted */
-    public PartitionReader(Client client, Topics topics, boolean committed) {
+    public PartitionReader(Client client, Topics topics, ReaderSettings settings) {
         this.client = client;
-        this.topics = topics;
-        this.committed = committed;
+        this.settings = settings;
+        leaders = new Leaders(client, topics);
     }
 
-    /** Sets where to continue if the next records have been deleted: EARLIEST (the default) or LATEST. */
-    public void resetTo(long time) {
-        reset = time;
+    /** Lets brokers create the topics that are read, if their configuration allows that. */
+    public void allowCreation() {
+        leaders.allowCreation();
     }
 
-    /**
-     * Skips records that take more heap than this, and the later ones of the same batch. A record of a gigabyte, or with
-     * millions of empty headers, can be compressed to a megabyte, and would not fit into the memory.
-     */
-    public void skipAbove(int heapBytes) {
-        maxHeapBytes = heapBytes;
-    }
-
-    /** Whether records were skipped because of {@link #skipAbove}. */
-    public boolean hasSkipped() {
-        return skipped;
-    }
-
-    /** Adds a partition, or moves to another position. */
+    /** Adds a partition, or moves to another offset. */
     public void seek(TopicPartition partition, long offset) {
-        positions.put(partition, offset);
+        put(ReadPosition.atOffset(partition, offset));
+    }
+
+    /** Adds a partition, or moves to a time as for {@link Topics#offsets}; to the end if all records are older. */
+    public void seekToTime(TopicPartition partition, long time) {
+        put(ReadPosition.atTime(partition, time));
+    }
+
+    /** Moves to where the settings want a partition without a valid offset to go on. */
+    void reset(TopicPartition partition) {
+        if (settings.reset() == null) {
+            throw new ApiException(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    "There is no valid offset for " + partition + ", and auto.offset.reset is none.");
+        }
+        seekToTime(partition, settings.reset().getAsLong());
+    }
+
+    private void put(ReadPosition position) {
+        leaders.watch(position.partition().topic());
+        positions.put(position.partition(), position);
     }
 
     public void drop(TopicPartition partition) {
         positions.remove(partition);
     }
 
-    /** The offset that comes next, for each partition. */
-    public Map<TopicPartition, Long> positions() {
-        return positions;
+    /** The partitions that are read. */
+    public Set<TopicPartition> partitions() {
+        return new TreeSet<>(positions.keySet());
     }
 
-    /** The epoch of the leader that wrote the last batch that was read, for each partition with one. */
-    Map<TopicPartition, Integer> leaderEpochs() {
-        return leaderEpochs;
+    /** Whether the records of a partition have been read up to an offset. */
+    public boolean hasReached(TopicPartition partition, long offset) {
+        return positions.get(partition).offset() >= offset;
     }
 
-    /**
-     * Sends one Fetch request to each leader, and passes the records to the sink.
-     *
-     * @param maxWaitMs how long to wait for new records if there are none
-     * @throws ApiException if partitions cannot be read because of a permanent error
-     */
+    /** How long ago a leader last answered for a partition. */
+    public long silenceMs(TopicPartition partition) {
+        return positions.get(partition).silenceMs();
+    }
+
+    ReadPosition position(TopicPartition partition) {
+        return positions.get(partition);
+    }
+
+    Leaders leaders() {
+        return leaders;
+    }
+
+    @Override
     public void poll(int maxWaitMs, Sink sink) {
-        if (positions.isEmpty()) {
-            Client.sleepBriefly();
-            return;
+        var end = Deadline.in(maxWaitMs);
+        int updates = leaders.updates();
+        leaders.advance();
+        boolean wasAnswered = collect(sink);
+        while (!wasAnswered && leaders.updates() == updates) {
+            ask(maxWaitMs);
+            client.network().poll(Math.max(1, end.leftMs(Network.TICK_MS)));
+            leaders.advance();
+            wasAnswered = collect(sink) || end.hasPassed();
         }
-        Map<Integer, FetchRequest> requests = new LinkedHashMap<>();
-        Map<Uuid, String> names = new HashMap<>();
-        for (var part : topics.byLeader(positions).entrySet()) {
-            requests.put(part.getKey(), request(part.getValue(), maxWaitMs));
-            part.getValue().keySet().forEach(partition -> names.put(topics.id(partition.topic()), partition.topic()));
-        }
-        boolean answered = false;
-        boolean wanted = true;
-        for (var message : topics.askAll(requests).values()) {
-            var response = (FetchResponse) message;
-            for (var topic : response.responses()) {
-                String name = topic.topic().isEmpty() ? names.get(topic.topicId()) : topic.topic();
-                for (var data : topic.partitions()) {
-                    var partition = new TopicPartition(name, data.partitionIndex());
-                    answered |= check(partition, data);
-                    wanted = wanted && take(partition, data, sink);
-                }
+    }
+
+    private void ask(int maxWaitMs) {
+        Map<Integer, List<ReadPosition>> ready = new HashMap<>();
+        for (var position : List.copyOf(positions.values())) {
+            int leader = position.canAsk() ? leader(position) : TopicLayout.NO_LEADER;
+            if (leader != TopicLayout.NO_LEADER && !byLeader.containsKey(leader)) {
+                ready.computeIfAbsent(leader, id -> new ArrayList<>()).add(position);
             }
         }
-        if (answered) {
-            lastAnswer = System.nanoTime();
-        } else if (!Client.pause(lastAnswer + client.retryMs() * 1_000_000L)) {
-            throw new ApiException(ErrorCode.LEADER_NOT_AVAILABLE, "The leaders of the partitions do not answer.");
-        }
+        ready.forEach((leader, part) -> ask(leader, part, maxWaitMs));
     }
 
-    private FetchRequest request(Map<TopicPartition, Long> offsets, int maxWaitMs) {
+    private int leader(ReadPosition position) {
+        var partition = position.partition();
+        var layout = leaders.layouts().get(partition.topic());
+        if (layout != null && layout.error() != ErrorCode.NONE && !Errors.isTemporary(layout.error())) {
+            throw Topics.unusable(partition.topic(), layout.error());
+        }
+        if (layout != null && layout.exists() && !position.belongsTo(layout.id())) {
+            seekToTime(partition, Topics.EARLIEST);
+            return TopicLayout.NO_LEADER;
+        }
+        return leaders.of(partition);
+    }
+
+    private void ask(int leader, List<ReadPosition> ready, int maxWaitMs) {
+        Map<TopicPartition, Long> times = new LinkedHashMap<>();
+        ready.stream()
+                .filter(position -> !position.hasOffset())
+                .forEach(position -> times.put(position.partition(), position.time()));
+        Map<TopicPartition, ReadPosition> asked = new LinkedHashMap<>();
+        Map<Uuid, String> names = new HashMap<>();
+        for (var position : ready) {
+            if (times.isEmpty() || !position.hasOffset()) {
+                position.asked();
+                asked.put(position.partition(), position);
+                names.put(id(position.partition().topic()), position.partition().topic());
+            }
+        }
+        var request = times.isEmpty() ? fetch(ready, maxWaitMs) : Topics.listOffsets(times, settings.committed());
+        int responseMs = (int) Math.min(Integer.MAX_VALUE, (long) client.responseMs() + maxWaitMs);
+        byLeader.put(
+                leader, new Request(client.nodes().to(leader, Lane.RECORDS).send(request, responseMs), asked, names));
+    }
+
+    private Uuid id(String topic) {
+        return leaders.layouts().get(topic).id();
+    }
+
+    private FetchRequest fetch(List<ReadPosition> ready, int maxWaitMs) {
         Map<String, FetchRequest.FetchTopic> wanted = new LinkedHashMap<>();
-        offsets.forEach((partition, offset) -> wanted.computeIfAbsent(
-                        partition.topic(),
-                        name -> new FetchRequest.FetchTopic().topic(name).topicId(topics.id(name)))
-                .partitions()
-                .add(new FetchRequest.FetchPartition()
-                        .partition(partition.partition())
-                        .currentLeaderEpoch(-1)
-                        .fetchOffset(offset)
-                        .logStartOffset(-1)
-                        .partitionMaxBytes(MAX_PARTITION_BYTES)));
+        for (var position : ready) {
+            wanted.computeIfAbsent(
+                            position.partition().topic(),
+                            name -> new FetchRequest.FetchTopic().topic(name).topicId(id(name)))
+                    .partitions()
+                    .add(new FetchRequest.FetchPartition()
+                            .partition(position.partition().partition())
+                            .currentLeaderEpoch(-1)
+                            .fetchOffset(position.offset())
+                            .logStartOffset(-1)
+                            .partitionMaxBytes(settings.maxPartitionBytes()));
+        }
         return new FetchRequest()
                 .maxWaitMs(maxWaitMs)
                 .minBytes(1)
-                .maxBytes(MAX_BYTES)
-                .isolationLevel((byte) (committed ? 1 : 0))
+                .maxBytes(settings.maxBytes())
+                .isolationLevel((byte) (settings.committed() ? 1 : 0))
                 .sessionEpoch(NO_SESSION)
                 .topics(new ArrayList<>(wanted.values()));
     }
 
-    /** Whether a leader answered for the partition. */
-    private boolean check(TopicPartition partition, PartitionData data) {
-        var error = ErrorCode.of(data.errorCode());
-        if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            positions.putAll(topics.offsets(List.of(partition), reset));
-        } else if (Topics.isAboutLeaders(error)) {
-            topics.forget(partition.topic());
-            return false;
-        } else if (error != ErrorCode.NONE) {
-            throw new ApiException(error, "Partition " + partition + " cannot be read: " + error.message());
-        }
-        return true;
+    /** Handles the oldest request that is done, and returns whether there was one. */
+    private boolean collect(Sink sink) {
+        var done = byLeader.values().stream()
+                .filter(request -> request.exchange().isDone())
+                .findFirst();
+        done.ifPresent(request -> handle(request, sink));
+        return done.isPresent();
     }
 
-    private boolean take(TopicPartition partition, PartitionData data, Sink sink) {
-        if (data.records() == null || data.records().sizeBytes() == 0 || !positions.containsKey(partition)) {
-            return true;
-        }
-        var aborted = new AbortedTransactions(committed ? data.abortedTransactions() : null);
-        long position = positions.remove(partition);
-        boolean wanted = true;
-        for (var batch : new RecordBatches(data.records().buffer())) {
-            if (!aborted.hides(batch) && !batch.isControl()) {
-                try (var cursor = batch.cursor()) {
-                    cursor.limitHeap(maxHeapBytes);
-                    while (wanted && cursor.advance()) {
-                        cursor.limitHeap(maxHeapBytes);
-                        if (cursor.offset() >= position) {
-                            wanted = sink.accept(partition, cursor.record(), batch.timestampType());
-                            position = wanted ? cursor.offset() + 1 : cursor.offset();
-                        }
-                    }
-                } catch (OversizedRecordException e) {
-                    skipped = true;
+    private void handle(Request request, Sink sink) {
+        byLeader.values().remove(request);
+        request.asked().values().removeIf(position -> !position.equals(positions.get(position.partition())));
+        try {
+            var failure = request.exchange().failure();
+            if (failure != null && Errors.isTemporary(failure.error())) {
+                return;
+            }
+            if (request.exchange().response() instanceof FetchResponse records) {
+                take(request, records, sink);
+            } else {
+                take(request, Topics.read((ListOffsetsResponse)
+                        request.exchange().response()));
+            }
+        } finally {
+            for (var position : request.asked().values()) {
+                if (position.missed()) {
+                    leaders.doubt();
                 }
             }
-            if (!wanted) {
-                break;
-            }
-            position = Math.max(position, batch.nextOffset());
-            leaderEpochs.put(partition, batch.partitionLeaderEpoch());
         }
-        positions.put(partition, position);
-        return wanted;
+    }
+
+    private void take(Request request, Topics.Offsets offsets) {
+        offsets.failed().forEach(PartitionReader::requireTemporary);
+        offsets.found().forEach((partition, offset) -> {
+            var position = request.asked().get(partition);
+            if (position != null && offset >= 0) {
+                position.answered();
+                position.found(offset);
+            } else if (position != null && position.time() >= 0) {
+                position.answered();
+                seekToTime(partition, Topics.LATEST);
+            }
+        });
+    }
+
+    private void take(Request request, FetchResponse response, Sink sink) {
+        boolean isWanted = true;
+        for (var topic : response.responses()) {
+            String name = topic.topic().isEmpty() ? request.names().get(topic.topicId()) : topic.topic();
+            for (var data : topic.partitions()) {
+                var position = request.asked().get(new TopicPartition(name, data.partitionIndex()));
+                if (position != null && hasRecords(position, data) && isWanted) {
+                    positions.remove(position.partition());
+                    positions.put(position.partition(), position);
+                    isWanted = position.take(data, settings, sink);
+                }
+            }
+        }
+    }
+
+    private boolean hasRecords(ReadPosition position, PartitionData data) {
+        var error = ErrorCode.of(data.errorCode());
+        if (error == ErrorCode.NONE) {
+            position.answered();
+            return data.records() != null && data.records().sizeBytes() > 0;
+        }
+        if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
+            reset(position.partition());
+        } else {
+            requireTemporary(position.partition(), error);
+        }
+        return false;
+    }
+
+    private static void requireTemporary(TopicPartition partition, ErrorCode error) {
+        if (!Errors.isTemporary(error)) {
+            throw new ApiException(error, "Partition " + partition + " cannot be read: " + error.message());
+        }
     }
 }

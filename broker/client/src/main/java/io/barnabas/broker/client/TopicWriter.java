@@ -1,81 +1,57 @@
 package io.barnabas.broker.client;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.message.InitProducerIdRequest;
-import io.barnabas.protocol.message.InitProducerIdResponse;
-import io.barnabas.protocol.message.ProduceRequest;
-import io.barnabas.protocol.message.ProduceResponse;
-import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
-import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.Header;
 import io.barnabas.protocol.record.RecordBatch;
-import io.barnabas.protocol.record.RecordBatchBuilder;
-import io.barnabas.protocol.wire.ApiMessage;
-import io.barnabas.protocol.wire.RecordBytes;
 
 /**
- * Writes records to a topic. It collects a batch for each partition and sends them together when one is full, or at
- * {@link #flush}. With {@code acks=all} the producer is idempotent: a batch that is sent again after a lost connection is
- * not written twice.
+ * Writes records to a topic. Each partition has a queue of its own, so one that has no leader does not hold up the
+ * others until the buffer is full. Every record ends up either acknowledged or reported as lost.
+ *
+ * <p>The writer only works while one of its methods runs. Call {@link #work} while there are no new records.
  */
 public final class TopicWriter {
-    /** The leader responds when all in-sync replicas have the records. */
-    public static final int ACKS_ALL = -1;
-    /** The key determines the partition. Records without a key are spread over all partitions. */
-    public static final int ANY_PARTITION = -1;
+    /** A queue whose leader keeps up does not grow beyond this, so that its records do not expire while they wait. */
+    private static final int BACKLOG_BYTES = 256 << 10;
+    /** Whatever the settings allow, waiting records leave most of the heap free. */
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-    /**
-     * The settings of a writer.
-     *
-     * @param acks 0, 1 or {@link #ACKS_ALL}
-     * @param partition the partition of all records; or {@link #ANY_PARTITION}
-     * @param batchBytes a batch with this many bytes of keys and values is full
-     */
-    public record Settings(int acks, Compression compression, int partition, int batchBytes) {}
-
-    private static final Set<ErrorCode> TEMPORARY = EnumSet.of(
-            ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, ErrorCode.REQUEST_TIMED_OUT);
+    /** Learns of records that were given up. */
+    @FunctionalInterface
+    public interface Losses {
+        /** Takes the numbers of the records, in ascending order. */
+        void lost(List<Long> numbers, ApiException cause);
+    }
 
     private final Client client;
-    private final Topics topics;
     private final String topic;
-    private final Settings settings;
-    private final int partitions;
-    private final Map<TopicPartition, RecordBatchBuilder> open = new HashMap<>();
-    private final Map<TopicPartition, Integer> sizesBytes = new HashMap<>();
-    private final Map<TopicPartition, Integer> sequences = new HashMap<>();
-
-    private InitProducerIdResponse producer;
-    private int withoutKey;
+    private final WriterSettings settings;
+    private final Losses losses;
+    private final Leaders leaders;
+    private final BatchSender sender;
+    private final Map<Integer, PartitionQueue> queues = new HashMap<>();
+    private long bufferedBytes;
+    private long bytesSinceWork;
     private long acknowledged;
+    private long lost;
 
-    /** Waits until the topic can be written to. A broker may create it, if its configuration allows that. */
-    public TopicWriter(Client client, Topics topics, String topic, Settings settings) {
+    /** Connects at the first record. A broker may then create the topic, if its configuration allows that. */
+    public TopicWriter(Client client, Topics topics, String topic, WriterSettings settings, Losses losses) {
         this.client = client;
-        this.topics = topics;
         this.topic = topic;
         this.settings = settings;
-        partitions = topics.ready(topic, true).partitions().size();
-        if (settings.partition() >= partitions) {
-            throw new ApiException(
-                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "Topic " + topic + " has " + partitions + " partitions, so there is no partition "
-                            + settings.partition() + ".");
-        }
-        withoutKey = ThreadLocalRandom.current().nextInt(partitions);
+        this.losses = losses;
+        leaders = new Leaders(client, topics);
+        leaders.allowCreation();
+        leaders.watch(topic);
+        sender = new BatchSender(client, leaders, topic, settings, new Bookkeeping());
     }
 
     /** How many records the brokers have acknowledged; with {@code acks=0} how many were sent. */
@@ -83,140 +59,153 @@ public final class TopicWriter {
         return acknowledged;
     }
 
+    /** How many records were given up. */
+    public long lost() {
+        return lost;
+    }
+
+    /** Whether there are records that are neither acknowledged nor given up. */
+    public boolean isBusy() {
+        return bufferedBytes > 0;
+    }
+
     /**
-     * Adds a record, and sends all batches if one is full.
+     * Adds a record. This waits while the topic is unknown or the buffer is full. The buffers must not change later.
      *
+     * @param number names the record if it is lost
      * @param key null for none
      * @param value null for a tombstone
      */
-    public void add(ByteBuffer key, ByteBuffer value, List<Header> headers) {
-        var partition = new TopicPartition(topic, choose(key));
-        open.computeIfAbsent(partition, this::newBatch).append(System.currentTimeMillis(), key, value, headers);
-        int sizeBytes = (key == null ? 0 : key.remaining()) + (value == null ? 0 : value.remaining());
-        if (sizesBytes.merge(partition, sizeBytes, Integer::sum) >= settings.batchBytes()) {
-            flush();
-        }
-    }
-
-    private int choose(ByteBuffer key) {
-        if (settings.partition() >= 0) {
-            return settings.partition();
-        }
-        return key == null ? withoutKey : KeyHash.partition(key, partitions);
-    }
-
-    private RecordBatchBuilder newBatch(TopicPartition partition) {
-        var batch = new RecordBatchBuilder().compression(settings.compression());
-        if (settings.acks() != ACKS_ALL) {
-            return batch;
-        }
-        if (producer == null) {
-            producer = client.ask(new InitProducerIdRequest()
-                    .transactionalId(null)
-                    .transactionTimeoutMs(Client.REQUEST_TIMEOUT_MS)
-                    .producerId(RecordBatch.NO_PRODUCER_ID)
-                    .producerEpoch(RecordBatch.NO_PRODUCER_EPOCH));
-            Client.check(producer.errorCode(), null);
-        }
-        return batch.producer(producer.producerId(), producer.producerEpoch(), sequences.getOrDefault(partition, 0));
-    }
-
-    /**
-     * Sends the records that were added, and waits until they are acknowledged.
-     *
-     * @throws ApiException if a broker refuses a batch. The batch is dropped; others are not affected
-     */
-    public void flush() {
-        Map<TopicPartition, ByteBuffer> unsent = new TreeMap<>();
-        Map<TopicPartition, Integer> counts = new HashMap<>();
-        open.forEach((partition, batch) -> {
-            counts.put(partition, batch.count());
-            unsent.put(partition, batch.build());
-        });
-        open.clear();
-        sizesBytes.clear();
-        // The next records without a key go to the next partition.
-        withoutKey = (withoutKey + 1) % partitions;
-
-        ApiException refused = null;
-        String lastError = "";
-        long beginNanos = System.nanoTime();
-        long deadline = client.deadline();
-        while (!unsent.isEmpty()) {
-            for (var answer : send(unsent).entrySet()) {
-                var partition = answer.getKey();
-                var error = ErrorCode.of(answer.getValue().errorCode());
-                if (error == ErrorCode.NONE || error == ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
-                    unsent.remove(partition);
-                    acknowledged += counts.get(partition);
-                    sequences.merge(partition, counts.get(partition), RecordBatch::sequenceAfter);
-                } else if (Topics.isAboutLeaders(error) || TEMPORARY.contains(error)) {
-                    topics.forget(partition.topic());
-                    lastError = " The last error: " + reason(answer.getValue());
-                } else {
-                    unsent.remove(partition);
-                    refused = refusal(partition, answer.getValue());
-                }
-            }
-            if (!unsent.isEmpty() && !Client.pause(deadline)) {
-                throw new ApiException(
-                        ErrorCode.REQUEST_TIMED_OUT,
-                        "The leaders of " + unsent.keySet() + " did not acknowledge the records within "
-                                + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos) + " s." + lastError);
-            }
-        }
-        if (refused != null) {
-            throw refused;
-        }
-    }
-
-    private static ApiException refusal(TopicPartition partition, PartitionProduceResponse answer) {
-        var error = ErrorCode.of(answer.errorCode());
-        String why = reason(answer);
-        return new ApiException(error, "The broker refused records for " + partition + ": " + why);
-    }
-
-    private static String reason(PartitionProduceResponse answer) {
-        return answer.errorMessage() == null ? ErrorCode.of(answer.errorCode()).message() : answer.errorMessage();
-    }
-
-    private Map<TopicPartition, PartitionProduceResponse> send(Map<TopicPartition, ByteBuffer> batches) {
-        Map<Integer, ProduceRequest> requests = new TreeMap<>();
-        topics.byLeader(batches).forEach((leader, part) -> requests.put(leader, request(part)));
-        Map<TopicPartition, PartitionProduceResponse> answers = new HashMap<>();
-        if (settings.acks() == 0) {
-            requests.forEach(this::sendOnly);
-            batches.keySet().forEach(partition -> answers.put(partition, new PartitionProduceResponse()));
-            return answers;
-        }
-        for (ApiMessage response : topics.askAll(requests).values()) {
-            for (var written : ((ProduceResponse) response).responses()) {
-                written.partitionResponses()
-                        .forEach(answer -> answers.put(new TopicPartition(topic, answer.index()), answer));
-            }
-        }
-        return answers;
-    }
-
-    private void sendOnly(int leader, ProduceRequest request) {
-        var connection = client.node(leader);
+    public void add(long number, ByteBuffer key, ByteBuffer value, List<Header> headers) {
+        var record = new Outgoing(number, System.currentTimeMillis(), key, value, headers, Deadline.never());
         try {
-            connection.send(request);
-            connection.expectNoResponse();
-        } catch (IOException e) {
-            throw client.lost(connection, e);
+            var blocking = Deadline.in(settings.retries().blockMs());
+            var layout = awaitTopic(blocking);
+            checkSize(record);
+            int partition = settings.partitioner().choose(key, record.sizeBytes(), layout);
+            awaitRoom(record, blocking);
+            enqueue(record.expiringIn(settings.retries().deliveryMs()), partition);
+        } catch (Refusal e) {
+            lost++;
+            losses.lost(List.of(number), e);
         }
     }
 
-    private ProduceRequest request(Map<TopicPartition, ByteBuffer> batches) {
-        var data = new ProduceRequest.TopicProduceData().name(topic).topicId(topics.id(topic));
-        batches.forEach((partition, batch) -> data.partitionData()
-                .add(new ProduceRequest.PartitionProduceData()
-                        .index(partition.partition())
-                        .records(RecordBytes.of(batch))));
-        return new ProduceRequest()
-                .acks((short) settings.acks())
-                .timeoutMs(Math.min(client.retryMs(), Client.REQUEST_TIMEOUT_MS))
-                .topicData(List.of(data));
+    private TopicLayout awaitTopic(Deadline blocking) {
+        // While no broker answers, the topic stays as it was last seen.
+        workUntil(this::isTopicSettled, blocking);
+        var layout = leaders.layouts().get(topic);
+        if (layout == null) {
+            throw blocked(leaders.outage().orElse("No broker answers."));
+        }
+        if (!layout.exists()) {
+            var cause = Topics.unusable(topic, layout.error());
+            throw new Refusal(cause.error(), cause.getMessage());
+        }
+        return layout;
+    }
+
+    private boolean isTopicSettled() {
+        var layout = leaders.layouts().get(topic);
+        if (layout == null || Errors.isTemporary(layout.error())) {
+            leaders.doubt();
+            return false;
+        }
+        return true;
+    }
+
+    private void checkSize(Outgoing record) {
+        long sizeBytes = RecordBatch.HEADER_SIZE_BYTES + record.sizeBytes();
+        var sizes = settings.sizes();
+        if (sizeBytes > Math.min(sizes.requestBytes(), sizes.bufferBytes())) {
+            throw new Refusal(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "The record takes " + sizeBytes + " bytes, and "
+                            + (sizeBytes > sizes.requestBytes()
+                                    ? "max.request.size is " + sizes.requestBytes()
+                                    : "buffer.memory is " + sizes.bufferBytes())
+                            + ".");
+        }
+    }
+
+    private void awaitRoom(Outgoing record, Deadline blocking) {
+        long limitBytes = Math.max(0, Math.min(settings.sizes().bufferBytes(), HEAP_BYTES) - record.heapBytes());
+        if (!workUntil(() -> bufferedBytes <= limitBytes, blocking)) {
+            throw blocked("The buffer is full of records that are not acknowledged.");
+        }
+    }
+
+    private Refusal blocked(String why) {
+        return new Refusal(
+                ErrorCode.REQUEST_TIMED_OUT,
+                why + " The record has waited for " + settings.retries().blockMs() + " ms.");
+    }
+
+    private void enqueue(Outgoing record, int partition) {
+        var queue = queues.computeIfAbsent(partition, index -> new PartitionQueue(index, settings));
+        queue.add(record);
+        bufferedBytes += record.heapBytes();
+        bytesSinceWork += record.sizeBytes();
+        if (bytesSinceWork >= settings.sizes().batchBytes()) {
+            work(0);
+            long backlogBytes = Math.max(BACKLOG_BYTES, settings.sizes().batchBytes());
+            workUntil(() -> queue.waitingBytes() <= backlogBytes || !queue.isMoving(), Deadline.never());
+        }
+    }
+
+    /** Waits until each record is acknowledged or given up. */
+    public void flush() {
+        workUntil(() -> !isBusy(), Deadline.never());
+    }
+
+    private boolean workUntil(BooleanSupplier isDone, Deadline end) {
+        while (!isDone.getAsBoolean()) {
+            work(end.leftMs(Network.TICK_MS));
+            if (end.hasPassed()) {
+                return isDone.getAsBoolean();
+            }
+        }
+        return true;
+    }
+
+    /** Sends what can be sent, and handles the answers that arrive within a moment of at most {@code maxWaitMs}. */
+    public void work(int maxWaitMs) {
+        bytesSinceWork = 0;
+        leaders.advance();
+        sender.send(queues.values());
+        client.network().poll(sender.collect(queues.values()) ? 0 : maxWaitMs);
+        leaders.advance();
+        sender.collect(queues.values());
+        sender.send(queues.values());
+    }
+
+    /** Why a record does not get into the buffer. */
+    private static final class Refusal extends ApiException {
+        private static final long serialVersionUID = 1L;
+
+        Refusal(ErrorCode error, String message) {
+            super(error, message);
+        }
+    }
+
+    private final class Bookkeeping implements BatchSender.Fates {
+        @Override
+        public void written(List<Outgoing> records) {
+            release(records);
+            acknowledged += records.size();
+        }
+
+        @Override
+        public void lost(List<Outgoing> records, ApiException cause) {
+            if (!records.isEmpty()) {
+                release(records);
+                lost += records.size();
+                losses.lost(records.stream().map(Outgoing::number).toList(), cause);
+            }
+        }
+
+        private void release(List<Outgoing> records) {
+            records.forEach(record -> bufferedBytes -= record.heapBytes());
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.broker.client;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,12 +19,15 @@ import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.barnabas.protocol.wire.ApiMessage;
 
-/** Caches topics and the leaders of their partitions, and looks them up again when a leader has changed. */
+/** Looks up topics and the offsets of their partitions. It caches the topics until a leader has changed. */
 public final class Topics {
     /** The time with which {@link #offsets} returns the first offset of a partition. */
     public static final long EARLIEST = -2;
     /** The time with which {@link #offsets} returns the end of a partition. */
     public static final long LATEST = -1;
+
+    /** The offsets of some partitions, and why the others have none. */
+    public record Offsets(Map<TopicPartition, Long> found, Map<TopicPartition, ErrorCode> failed) {}
 
     private final Client client;
     private final Map<String, MetadataResponseTopic> known = new HashMap<>();
@@ -36,8 +38,9 @@ public final class Topics {
 
     /** All topics by name, including internal ones. */
     public Map<String, MetadataResponseTopic> all() {
+        var topics = client.metadata(null, false).topics();
         known.clear();
-        client.metadata(null, false).topics().forEach(topic -> known.put(topic.name(), topic));
+        topics.forEach(topic -> known.put(topic.name(), topic));
         return new TreeMap<>(known);
     }
 
@@ -57,38 +60,37 @@ public final class Topics {
     }
 
     /**
-     * Waits until each partition of a topic has a leader.
+     * Waits while a topic is being created. Some of its partitions may have no leader.
      *
      * @param create whether the topic may be created if it does not exist
      * @throws ApiException with UNKNOWN_TOPIC_OR_PARTITION if it does not exist, or another permanent error
      */
     public MetadataResponseTopic ready(String name, boolean create) {
-        long deadline = client.deadline();
+        var retries = Deadline.in(client.retryMs());
         while (true) {
             var topic = client.metadata(List.of(name), create).topics().get(0);
             var error = ErrorCode.of(topic.errorCode());
-            if (error == ErrorCode.NONE
-                    && topic.partitions().stream().allMatch(partition -> partition.leaderId() >= 0)) {
+            if (error == ErrorCode.NONE) {
                 known.put(name, topic);
                 return topic;
             }
             if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !create) {
                 throw missing(name);
             }
-            boolean isTemporary = error == ErrorCode.NONE
-                    || error == ErrorCode.LEADER_NOT_AVAILABLE
-                    || error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-            if (!isTemporary) {
-                throw new ApiException(error, "Topic " + name + " cannot be used: " + error.message());
-            }
-            if (!Client.pause(deadline)) {
-                throw new ApiException(
-                        error == ErrorCode.NONE ? ErrorCode.LEADER_NOT_AVAILABLE : error,
-                        error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-                                ? "There is no topic " + name + ", and the broker did not create it."
-                                : "A partition of topic " + name + " has no leader.");
+            if (!Errors.isAboutLeaders(error) || !client.patience().pause(retries)) {
+                throw unusable(name, error);
             }
         }
+    }
+
+    /** Explains the error of a topic that the broker was allowed to create. */
+    static ApiException unusable(String name, ErrorCode error) {
+        return new ApiException(
+                error,
+                Errors.isAboutLeaders(error)
+                        ? "There is no topic " + name + ", and the broker did not create it: auto.create.topics.enable"
+                                + " is false, or no controller is active."
+                        : "Topic " + name + " cannot be used: " + error.message());
     }
 
     /** What to tell somebody who named a topic that does not exist. */
@@ -98,9 +100,9 @@ public final class Topics {
                 "There is no topic " + name + "." + Spelling.suggestion(name, all().keySet()));
     }
 
-    /** The id of a topic that was described before. */
+    /** The id of a topic. */
     Uuid id(String topic) {
-        return topic(topic).topicId();
+        return cached(topic).orElseGet(() -> ready(topic, false)).topicId();
     }
 
     /** The name of a topic; null if there is none with this id. */
@@ -120,32 +122,17 @@ public final class Topics {
                 .findFirst();
     }
 
-    int leader(TopicPartition partition) {
-        return topic(partition.topic()).partitions().stream()
-                .filter(candidate -> candidate.partitionIndex() == partition.partition())
-                .findFirst()
-                .orElseThrow(() -> new ApiException(
-                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                        "Topic " + partition.topic() + " has no partition " + partition.partition() + "."))
-                .leaderId();
+    Optional<MetadataResponseTopic> cached(String name) {
+        return Optional.ofNullable(known.get(name));
     }
 
-    private MetadataResponseTopic topic(String name) {
-        var topic = known.get(name);
-        return topic == null ? ready(name, false) : topic;
-    }
-
-    /** Removes a topic from the cache, so that its leaders are looked up again. */
-    void forget(String topic) {
-        known.remove(topic);
-    }
-
-    /** Sorts partitions by their leaders. */
-    <T> Map<Integer, Map<TopicPartition, T>> byLeader(Map<TopicPartition, T> partitions) {
-        Map<Integer, Map<TopicPartition, T>> leaders = new TreeMap<>();
-        partitions.forEach((partition, value) -> leaders.computeIfAbsent(leader(partition), id -> new LinkedHashMap<>())
-                .put(partition, value));
-        return leaders;
+    /** Takes what a broker has said about a topic into the cache. */
+    void remember(MetadataResponseTopic topic) {
+        if (topic.errorCode() == ErrorCode.NONE.code()) {
+            known.put(topic.name(), topic);
+        } else {
+            known.remove(topic.name());
+        }
     }
 
     /**
@@ -161,41 +148,84 @@ public final class Topics {
     }
 
     /**
-     * Looks up offsets with a time for each partition.
+     * Looks up offsets with a time for each partition, and throws unless all are found.
      *
      * @param committed whether the end of a partition means its last stable offset
      */
     public Map<TopicPartition, Long> offsets(Map<TopicPartition, Long> times, boolean committed) {
-        Map<TopicPartition, Long> found = new TreeMap<>();
-        Map<TopicPartition, Long> left = new LinkedHashMap<>(times);
-        long deadline = client.deadline();
-        while (!left.isEmpty()) {
-            ErrorCode error = ErrorCode.LEADER_NOT_AVAILABLE;
-            Map<Integer, ListOffsetsRequest> requests = new TreeMap<>();
-            byLeader(left).forEach((leader, part) -> requests.put(leader, listOffsets(part, committed)));
-            for (var response : askAll(requests).values()) {
-                for (var topic : ((ListOffsetsResponse) response).topics()) {
-                    for (var answer : topic.partitions()) {
-                        var partition = new TopicPartition(topic.name(), answer.partitionIndex());
-                        if (answer.errorCode() == ErrorCode.NONE.code()) {
-                            found.put(partition, answer.offset());
-                            left.remove(partition);
-                        } else {
-                            error = ErrorCode.of(answer.errorCode());
-                            forget(topic.name());
-                        }
-                    }
-                }
-            }
-            if (!left.isEmpty() && (!isAboutLeaders(error) || !Client.pause(deadline))) {
-                throw new ApiException(
-                        error, "The offsets of " + left.keySet() + " were not found: " + error.message());
-            }
+        var offsets = offsetsOrErrors(times, committed);
+        if (offsets.failed().isEmpty()) {
+            return offsets.found();
         }
-        return found;
+        var partition = offsets.failed().keySet().iterator().next();
+        var error = offsets.failed().get(partition);
+        if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            existing(partition.topic());
+            throw new ApiException(
+                    error, "Topic " + partition.topic() + " has no partition " + partition.partition() + ".");
+        }
+        throw new ApiException(
+                error, "The offsets of " + offsets.failed().keySet() + " were not found: " + error.message());
     }
 
-    private static ListOffsetsRequest listOffsets(Map<TopicPartition, Long> times, boolean committed) {
+    /** Looks up offsets, and retries until the client's time is over for partitions whose leader does not answer. */
+    public Offsets offsetsOrErrors(Map<TopicPartition, Long> times, boolean committed) {
+        var all = new Offsets(new TreeMap<>(), new TreeMap<>());
+        var retries = Deadline.in(client.retryMs());
+        Map<TopicPartition, Long> left = new LinkedHashMap<>(times);
+        do {
+            var attempt = offsetsNow(left, committed);
+            all.found().putAll(attempt.found());
+            all.failed().keySet().removeAll(left.keySet());
+            all.failed().putAll(attempt.failed());
+            left.keySet().removeIf(partition -> !mayAnswerLater(attempt.failed().get(partition)));
+        } while (!left.isEmpty() && client.patience().pause(retries));
+        return all;
+    }
+
+    /** A partition that the cluster does not have is not worth waiting for. */
+    private static boolean mayAnswerLater(ErrorCode error) {
+        return error != null && Errors.isTemporary(error) && error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
+    /** Looks up offsets in one attempt. A partition without a leader fails at once. */
+    public Offsets offsetsNow(Map<TopicPartition, Long> times, boolean committed) {
+        var offsets = new Offsets(new TreeMap<>(), new TreeMap<>());
+        var layouts = layouts(times.keySet());
+        Map<Integer, Map<TopicPartition, Long>> byLeader = new TreeMap<>();
+        times.forEach((partition, time) -> {
+            var layout = layouts.get(partition.topic());
+            offsets.failed().put(partition, layout.whyNoAnswer(partition.partition()));
+            byLeader.computeIfAbsent(layout.leader(partition.partition()), leader -> new LinkedHashMap<>())
+                    .put(partition, time);
+        });
+        Map<Integer, ListOffsetsRequest> requests = new TreeMap<>();
+        byLeader.forEach((leader, part) -> requests.put(leader, listOffsets(part, committed)));
+        for (var response : askAll(requests).values()) {
+            var answered = read((ListOffsetsResponse) response);
+            offsets.found().putAll(answered.found());
+            offsets.failed().putAll(answered.failed());
+        }
+        offsets.failed().keySet().removeAll(offsets.found().keySet());
+        offsets.failed().keySet().forEach(partition -> known.remove(partition.topic()));
+        return offsets;
+    }
+
+    private Map<String, TopicLayout> layouts(Collection<TopicPartition> partitions) {
+        Map<String, TopicLayout> layouts = new HashMap<>();
+        List<String> unknown = new ArrayList<>();
+        partitions.stream().map(TopicPartition::topic).distinct().forEach(name -> cached(name)
+                .ifPresentOrElse(topic -> layouts.put(name, new TopicLayout(topic)), () -> unknown.add(name)));
+        if (!unknown.isEmpty()) {
+            for (var topic : client.metadata(unknown, false).topics()) {
+                remember(topic);
+                layouts.put(topic.name(), new TopicLayout(topic));
+            }
+        }
+        return layouts;
+    }
+
+    static ListOffsetsRequest listOffsets(Map<TopicPartition, Long> times, boolean committed) {
         Map<String, ListOffsetsRequest.ListOffsetsTopic> topics = new LinkedHashMap<>();
         times.forEach((partition, time) -> topics.computeIfAbsent(
                         partition.topic(), name -> new ListOffsetsRequest.ListOffsetsTopic().name(name))
@@ -210,21 +240,22 @@ public final class Topics {
                 .topics(new ArrayList<>(topics.values()));
     }
 
-    /** Whether the error of a partition may go away if its leader is looked up again. */
-    static boolean isAboutLeaders(ErrorCode error) {
-        return switch (error) {
-            case NOT_LEADER_OR_FOLLOWER,
-                    LEADER_NOT_AVAILABLE,
-                    FENCED_LEADER_EPOCH,
-                    UNKNOWN_LEADER_EPOCH,
-                    OFFSET_NOT_AVAILABLE,
-                    REPLICA_NOT_AVAILABLE,
-                    KAFKA_STORAGE_ERROR,
-                    UNKNOWN_TOPIC_OR_PARTITION,
-                    UNKNOWN_TOPIC_ID,
-                    INCONSISTENT_TOPIC_ID -> true;
-            default -> false;
-        };
+    static Offsets read(ListOffsetsResponse response) {
+        var offsets = new Offsets(new HashMap<>(), new HashMap<>());
+        for (var topic : response.topics()) {
+            for (var answer : topic.partitions()) {
+                var partition = new TopicPartition(topic.name(), answer.partitionIndex());
+                if (answer.errorCode() == ErrorCode.NONE.code()) {
+                    offsets.found().put(partition, answer.offset());
+                } else if (answer.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
+                    // Another broker has named this one as the leader, so it has not heard of a new partition yet.
+                    offsets.failed().put(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+                } else {
+                    offsets.failed().put(partition, ErrorCode.of(answer.errorCode()));
+                }
+            }
+        }
+        return offsets;
     }
 
     /**
@@ -232,41 +263,10 @@ public final class Topics {
      * and the leaders of its partitions are looked up again.
      */
     public Map<Integer, ApiMessage> askAll(Map<Integer, ? extends ApiMessage> requests) {
-        Map<Integer, Connection> asked = new LinkedHashMap<>();
-        requests.forEach((node, request) -> {
-            var connection = connection(node);
-            if (connection != null) {
-                try {
-                    connection.send(request);
-                    asked.put(node, connection);
-                } catch (IOException e) {
-                    lost(connection, e);
-                }
-            }
-        });
-        Map<Integer, ApiMessage> responses = new LinkedHashMap<>();
-        asked.forEach((node, connection) -> {
-            try {
-                responses.put(node, connection.receive());
-            } catch (IOException e) {
-                lost(connection, e);
-            }
-        });
-        return responses;
-    }
-
-    /** Null if the broker cannot be reached. */
-    private Connection connection(int node) {
-        try {
-            return client.node(node);
-        } catch (ApiException e) {
+        var responses = client.askAll(requests);
+        if (responses.size() < requests.size()) {
             known.clear();
-            return null;
         }
-    }
-
-    private void lost(Connection connection, IOException cause) {
-        client.lost(connection, cause);
-        known.clear();
+        return responses;
     }
 }

@@ -1,20 +1,131 @@
 package io.barnabas.broker.client;
 
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.ListGroupsRequest;
+import io.barnabas.protocol.message.ListGroupsResponse;
+import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.protocol.wire.WireWriter;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+/** Answers that a well-behaved broker of today does not give on demand. */
 class ConnectionTest {
+    private record Request(short api, short version, int correlationId) {}
+
+    private final List<Request> requests = new CopyOnWriteArrayList<>();
+
     @Test
     void aToolTriesAllAddressesOfAName() throws Exception {
         var second = InetAddress.getByName("127.0.0.1");
-        InetAddress[] all = {InetAddress.getByName("127.0.0.2"), second};
+        var all = List.of(InetAddress.getByName("127.0.0.2"), second);
         try (var server = new ServerSocket(0, 1, second);
-                var socket = Connection.connect(all, server.getLocalPort(), 5_000)) {
-            assertEquals(second, socket.getInetAddress());
+                var selector = Selector.open();
+                var link = new Link(selector, all, server.getLocalPort(), 5_000)) {
+            while (!link.connect()) {
+                selector.select(Network.TICK_MS);
+            }
+            try (var accepted = server.accept()) {
+                assertEquals(second, accepted.getLocalAddress());
+            }
+        }
+    }
+
+    @Test
+    void theHandshakeFallsBackToTheVersionThatTheBrokerNames() throws Exception {
+        talk(
+                request -> request.version() > 1
+                        ? frame(request.correlationId(), versions().errorCode(ErrorCode.UNSUPPORTED_VERSION.code()), 0)
+                        : frame(request.correlationId(), versions(), 1),
+                client -> assertTrue(client.supports(ApiKey.LIST_GROUPS, 0)));
+        assertEquals(
+                List.of(3, 1),
+                requests.stream().map(request -> (int) request.version()).toList());
+    }
+
+    @Test
+    void aResponseToAnotherRequestIsRefused() throws Exception {
+        talk(
+                request -> request.api() == ApiKey.API_VERSIONS.id()
+                        ? frame(request.correlationId(), versions(), 3)
+                        : frame(request.correlationId() + 1, new ListGroupsResponse(), 0),
+                client -> {
+                    var failure = assertThrows(ApiException.class, () -> client.ask(1, new ListGroupsRequest()));
+                    assertTrue(failure.getMessage().contains("answered another request"), failure.getMessage());
+                });
+    }
+
+    @Test
+    void aRequestIsRepeatedWhileTheCoordinatorIsLoading() throws Exception {
+        var loading = new ListGroupsResponse().errorCode(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code());
+        talk(
+                request -> request.api() == ApiKey.API_VERSIONS.id()
+                        ? frame(request.correlationId(), versions(), 3)
+                        : frame(request.correlationId(), requests.size() < 4 ? loading : new ListGroupsResponse(), 0),
+                client -> assertEquals(new ListGroupsResponse(), client.ask(1, new ListGroupsRequest())));
+        assertEquals(4, requests.size());
+    }
+
+    private static ApiVersionsResponse versions() {
+        var keys = new ArrayList<ApiVersionsResponse.ApiVersion>();
+        keys.add(new ApiVersionsResponse.ApiVersion()
+                .apiKey(ApiKey.API_VERSIONS.id())
+                .maxVersion((short) 1));
+        keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.LIST_GROUPS.id()));
+        return new ApiVersionsResponse().apiKeys(keys);
+    }
+
+    private static byte[] frame(int correlationId, ApiMessage response, int version) {
+        var writer = new WireWriter();
+        writer.int32(0);
+        writer.int32(correlationId);
+        response.write(writer, (short) version);
+        return ByteBuffer.wrap(writer.toByteArray())
+                .putInt(0, writer.sizeBytes() - Integer.BYTES)
+                .array();
+    }
+
+    private void talk(Function<Request, byte[]> broker, Consumer<Client> test) throws Exception {
+        try (var server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            var served = CompletableFuture.runAsync(() -> serve(server, broker), task -> new Thread(task).start());
+            var address = new HostPort("127.0.0.1", server.getLocalPort());
+            try (var client = new Client(List.of(address), "test", Client.Limits.within(60_000))) {
+                client.useAddress(1, address);
+                test.accept(client);
+            }
+            served.join();
+        }
+    }
+
+    private void serve(ServerSocket server, Function<Request, byte[]> broker) {
+        try (var socket = server.accept()) {
+            var in = new DataInputStream(socket.getInputStream());
+            while (true) {
+                var bytes = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+                var request = new Request(bytes.getShort(), bytes.getShort(), bytes.getInt());
+                requests.add(request);
+                socket.getOutputStream().write(broker.apply(request));
+            }
+        } catch (IOException e) {
+            // The client has closed the connection.
         }
     }
 }

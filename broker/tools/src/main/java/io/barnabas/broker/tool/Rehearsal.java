@@ -1,30 +1,23 @@
 package io.barnabas.broker.tool;
 
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 import io.barnabas.broker.Main;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
-import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.protocol.message.ApiVersionsRequest;
-import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.DescribeConfigsRequest;
 import io.barnabas.protocol.message.FetchRequest;
@@ -33,17 +26,10 @@ import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.InitProducerIdRequest;
 import io.barnabas.protocol.message.InitProducerIdResponse;
 import io.barnabas.protocol.message.ListOffsetsRequest;
-import io.barnabas.protocol.message.MetadataRequest;
-import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.ProduceRequest;
-import io.barnabas.protocol.message.RequestHeader;
-import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.RecordBatchBuilder;
-import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.RecordBytes;
-import io.barnabas.protocol.wire.WireReader;
-import io.barnabas.protocol.wire.WireWriter;
 import kafka.Kafka;
 
 /**
@@ -66,21 +52,12 @@ public final class Rehearsal implements AutoCloseable {
             transaction.state.log.replication.factor=1
             transaction.state.log.min.isr=1
             """;
-    private static final long DEADLINE_MS = 30_000;
+    private static final int DEADLINE_MS = 30_000;
 
-    private final Socket socket;
-    private final DataInputStream in;
-    private final OutputStream out;
-    /** The highest version of each API that the broker supports. */
-    private final Map<Short, Short> versions = new HashMap<>();
+    private final Client client;
 
-    private int correlationId;
-
-    private Rehearsal(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout((int) DEADLINE_MS);
-        in = new DataInputStream(socket.getInputStream());
-        out = socket.getOutputStream();
+    private Rehearsal(int port) {
+        client = new Client(List.of(new HostPort("127.0.0.1", port)), TOPIC, Client.Limits.within(DEADLINE_MS));
     }
 
     public static void main(String[] args) throws Exception {
@@ -119,13 +96,9 @@ public final class Rehearsal implements AutoCloseable {
     }
 
     /** Sends the requests that a Java client sends for its first record, then those of other clients. */
-    private void sendRequests() throws IOException {
-        var supported = (ApiVersionsResponse)
-                call(new ApiVersionsRequest().clientSoftwareName("rehearsal").clientSoftwareVersion("1"));
-        supported.apiKeys().forEach(api -> versions.put(api.apiKey(), api.maxVersion()));
-        // This creates the topic.
-        var topicId = awaitLeader();
-        var producer = (InitProducerIdResponse) call(new InitProducerIdRequest()
+    private void sendRequests() {
+        var topicId = new Topics(client).ready(TOPIC, true).topicId();
+        InitProducerIdResponse producer = client.ask(new InitProducerIdRequest()
                 .transactionalId(null)
                 .transactionTimeoutMs(1_000)
                 .producerId(-1)
@@ -137,41 +110,24 @@ public final class Rehearsal implements AutoCloseable {
         listOffsets();
         fetch(topicId);
 
-        var creation = new CreateTopicsRequest().timeoutMs((int) DEADLINE_MS);
+        var creation = new CreateTopicsRequest().timeoutMs(DEADLINE_MS);
         creation.topics()
                 .add(new CreateTopicsRequest.CreatableTopic()
                         .name("another")
                         .numPartitions(1)
                         .replicationFactor((short) 1));
-        call(creation);
-        call(new FindCoordinatorRequest().keyType((byte) 0).coordinatorKeys(List.of(TOPIC)));
+        client.ask(creation);
+        client.ask(new FindCoordinatorRequest().keyType((byte) 0).coordinatorKeys(List.of(TOPIC)));
         var description = new DescribeConfigsRequest();
         description
                 .resources()
                 .add(new DescribeConfigsRequest.DescribeConfigsResource()
                         .resourceType((byte) 2)
                         .resourceName(TOPIC));
-        call(description);
+        client.ask(description);
     }
 
-    private Uuid awaitLeader() throws IOException {
-        var request = new MetadataRequest()
-                .topics(List.of(new MetadataRequest.MetadataRequestTopic().name(TOPIC)))
-                .allowAutoTopicCreation(true);
-        long deadline = System.nanoTime() + DEADLINE_MS * 1_000_000;
-        while (true) {
-            var topic = ((MetadataResponse) call(request)).topics().get(0);
-            if (topic.errorCode() == ErrorCode.NONE.code()
-                    && topic.partitions().stream().allMatch(partition -> partition.leaderId() > 0)) {
-                return topic.topicId();
-            }
-            if (System.nanoTime() > deadline) {
-                throw new IOException("The topic of the rehearsal has no leader: " + topic);
-            }
-        }
-    }
-
-    private void produce(Uuid topicId, Compression codec, long producerId, int sequence) throws IOException {
+    private void produce(Uuid topicId, Compression codec, long producerId, int sequence) {
         var value = "a value ".repeat(32).getBytes(StandardCharsets.UTF_8);
         var batch = new RecordBatchBuilder()
                 .compression(codec)
@@ -181,12 +137,12 @@ public final class Rehearsal implements AutoCloseable {
         var topic = new ProduceRequest.TopicProduceData().topicId(topicId);
         topic.partitionData()
                 .add(new ProduceRequest.PartitionProduceData().index(0).records(RecordBytes.of(batch)));
-        var request = new ProduceRequest().acks((short) -1).timeoutMs((int) DEADLINE_MS);
+        var request = new ProduceRequest().acks((short) -1).timeoutMs(DEADLINE_MS);
         request.topicData().add(topic);
-        call(request);
+        client.ask(request);
     }
 
-    private void listOffsets() throws IOException {
+    private void listOffsets() {
         var topic = new ListOffsetsRequest.ListOffsetsTopic().name(TOPIC);
         topic.partitions()
                 .add(new ListOffsetsRequest.ListOffsetsPartition()
@@ -194,11 +150,11 @@ public final class Rehearsal implements AutoCloseable {
                         .timestamp(-2));
         var request = new ListOffsetsRequest().replicaId(-1);
         request.topics().add(topic);
-        call(request);
+        client.ask(request);
     }
 
     /** Creates a fetch session, and waits for new records until the timeout. */
-    private void fetch(Uuid topicId) throws IOException {
+    private void fetch(Uuid topicId) {
         var topic = new FetchRequest.FetchTopic().topicId(topicId);
         topic.partitions()
                 .add(new FetchRequest.FetchPartition()
@@ -207,42 +163,14 @@ public final class Rehearsal implements AutoCloseable {
                         .partitionMaxBytes(1 << 20));
         var request = new FetchRequest().maxWaitMs(100).minBytes(1).sessionId(0).sessionEpoch(0);
         request.topics().add(topic);
-        var first = (FetchResponse) call(request);
+        FetchResponse first = client.ask(request);
         topic.partitions().get(0).fetchOffset(Compression.values().length);
-        call(request.sessionId(first.sessionId()).sessionEpoch(1));
-    }
-
-    private ApiMessage call(ApiMessage request) throws IOException {
-        return call(request, versions.getOrDefault(request.apiKey(), request.highestVersion()));
-    }
-
-    private ApiMessage call(ApiMessage request, short version) throws IOException {
-        var api = ApiKey.of(request.apiKey()).orElseThrow();
-        var used = (short) Math.min(version, api.highestVersion());
-        var writer = new WireWriter();
-        new RequestHeader()
-                .requestApiKey(api.id())
-                .requestApiVersion(used)
-                .correlationId(++correlationId)
-                .clientId(TOPIC)
-                .write(writer, api.requestHeaderVersion(used));
-        request.write(writer, used);
-        byte[] body = writer.toByteArray();
-        out.write(ByteBuffer.allocate(Integer.BYTES + body.length)
-                .putInt(body.length)
-                .put(body)
-                .array());
-        out.flush();
-        byte[] answer = new byte[in.readInt()];
-        in.readFully(answer);
-        var reader = new WireReader(ByteBuffer.wrap(answer));
-        ResponseHeader.read(reader, api.responseHeaderVersion(used));
-        return api.readResponse(reader, used);
+        client.ask(request.sessionId(first.sessionId()).sessionEpoch(1));
     }
 
     @Override
-    public void close() throws IOException {
-        socket.close();
+    public void close() {
+        client.close();
     }
 
     private static void delete(Path directory) throws IOException {

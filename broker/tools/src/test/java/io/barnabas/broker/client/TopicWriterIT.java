@@ -2,6 +2,7 @@ package io.barnabas.broker.client;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -11,7 +12,6 @@ import io.barnabas.protocol.record.Compression;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class TopicWriterIT {
@@ -25,10 +25,20 @@ class TopicWriterIT {
                 var patient = new Client(Addresses.parse(broker.bootstrapServers(), 0), "test", 60_000, 60_000);
                 var client = new Client(Addresses.parse(broker.bootstrapServers(), 0), "test", 60_000, 3_000)) {
             new Topics(patient).ready("t", true);
-            var settings = new TopicWriter.Settings(1, Compression.NONE, TopicWriter.ANY_PARTITION, 1_000);
-            var writer = new TopicWriter(client, new Topics(client), "t", settings);
-            writer.add(null, StandardCharsets.UTF_8.encode("v"), List.of());
-            var failure = assertThrows(ApiException.class, writer::flush);
+            var settings = new WriterSettings(
+                    1,
+                    false,
+                    Compression.NONE,
+                    0,
+                    Partitioner.only(0),
+                    new WriterSettings.Sizes(1_000, 1_000, 1_000),
+                    new WriterSettings.Retries(Integer.MAX_VALUE, 100, 3_000, 3_000, 60_000));
+            var failures = new ArrayList<ApiException>();
+            var writer =
+                    new TopicWriter(client, new Topics(client), "t", settings, (numbers, why) -> failures.add(why));
+            writer.add(1, null, StandardCharsets.UTF_8.encode("v"), List.of());
+            writer.flush();
+            var failure = failures.get(0);
             assertTrue(failure.getMessage().contains("full"), failure.getMessage());
         }
     }

@@ -1,15 +1,24 @@
 package io.barnabas.broker.tool.command;
 
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
+import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.GroupMember;
+import io.barnabas.broker.client.GroupSettings;
 import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.broker.client.ReaderSettings;
+import io.barnabas.broker.client.RecordSource;
+import io.barnabas.broker.client.Subscription;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.tool.terminal.Heap;
 import io.barnabas.broker.tool.terminal.Interruption;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import joptsimple.OptionParser;
 
@@ -29,9 +38,25 @@ final class ConsumeCommand {
             "TOPIC...",
             "Prints the existing records of topics, each on its own line.",
             ConsumeCommand::options,
-            ConsumeCommand::consume);
+            ConsumeCommand::run);
 
-    private ConsumeCommand() {}
+    private final Call call;
+    private final Interruption interruption;
+    private final PartitionReader reader;
+    private final RecordPrinter printer;
+    private final Map<TopicPartition, Long> ends = new HashMap<>();
+    private Deadline nextSearch = Deadline.now();
+
+    private ConsumeCommand(Call call, Interruption interruption) {
+        this.call = call;
+        this.interruption = interruption;
+        reader = new PartitionReader(call.client(), call.topics(), ReaderSettings.of(call.has(COMMITTED)));
+        printer = new RecordPrinter(
+                call.out(),
+                call.wantsJson(),
+                call.has(KEYS),
+                call.number(MAX).map(Long::valueOf).orElse(Long.MAX_VALUE));
+    }
 
     private static void options(OptionParser parser) {
         Call.json(parser);
@@ -50,72 +75,92 @@ final class ConsumeCommand {
         parser.accepts(COMMITTED, "leaves out records of transactions that are open or were aborted");
     }
 
-    private static void consume(Call call) {
+    private static void run(Call call) throws IOException {
         // The JVM waits until the group has been left and everything is written.
         try (var interruption = new Interruption()) {
-            consume(call, interruption);
-            call.out().flush();
+            new ConsumeCommand(call, interruption).consume();
+        } catch (OutOfMemoryError e) {
+            throw Heap.exhausted(e);
         }
     }
 
-    private static void consume(Call call, Interruption interruption) {
-        var topics = call.topics();
-        var reader = new PartitionReader(call.client(), topics, call.has(COMMITTED));
-        var printer = new RecordPrinter(
-                call.out(), call.wantsJson(), call.has(KEYS), call.number(MAX).orElse(Integer.MAX_VALUE));
-        if (call.has(GROUP)) {
-            if (call.has(PARTITION) || call.has(FROM)) {
-                throw new IllegalArgumentException(
-                        "With --group the group decides on partitions and offsets: leave out --partition and --from.");
+    private void consume() {
+        if (!call.has(GROUP)) {
+            begin();
+            read(reader);
+            return;
+        }
+        if (call.has(PARTITION) || call.has(FROM)) {
+            throw new IllegalArgumentException(
+                    "With --group the group decides on partitions and offsets: leave out --partition and --from.");
+        }
+        call.words().forEach(topic -> call.topics().ready(topic, false));
+        var settings = GroupSettings.of(call.value(GROUP).orElseThrow());
+        try (var member =
+                new GroupMember(call.client(), call.topics(), reader, Subscription.of(call.words()), settings)) {
+            var patience = Deadline.in(call.client().retryMs());
+            call.client().giveUpWhen(interruption::requested);
+            while (!member.hasBegun() && !interruption.requested() && printer.wantsMore()) {
+                member.poll(WAIT_MS, printer);
+                printer.flush();
+                if (!call.has(FOLLOW)
+                        && patience.hasPassed()
+                        && member.trouble().isPresent()) {
+                    throw new ApiException(
+                            ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                            member.trouble().orElseThrow());
+                }
             }
-            for (var topic : call.words()) {
-                topics.ready(topic, false);
-            }
-            try (var member = new GroupMember(
-                    call.client(),
-                    topics,
-                    reader,
-                    call.value(GROUP).orElseThrow(),
-                    call.words(),
-                    null,
-                    Topics.EARLIEST,
-                    true)) {
-                read(call, interruption, reader, member::joined, () -> member.poll(WAIT_MS, printer), printer);
-            }
-        } else {
-            begin(call, reader);
-            read(call, interruption, reader, () -> true, () -> reader.poll(WAIT_MS, printer), printer);
+            read(member);
         }
     }
 
-    private static void read(
-            Call call,
-            Interruption interruption,
-            PartitionReader reader,
-            BooleanSupplier begun,
-            Runnable poll,
-            RecordPrinter printer) {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        while (!interruption.requested() && printer.wantsMore()) {
-            if (!call.has(FOLLOW) && begun.getAsBoolean() && atEnd(reader.positions(), ends, call.topics())) {
-                return;
-            }
-            poll.run();
+    private void read(RecordSource source) {
+        while (!interruption.requested() && printer.wantsMore() && (call.has(FOLLOW) || !isAtEnd())) {
+            source.poll(WAIT_MS, printer);
             printer.flush();
         }
-    }
-
-    /** Whether the reader has reached the end that each partition had when this method first saw it. */
-    private static boolean atEnd(Map<TopicPartition, Long> positions, Map<TopicPartition, Long> ends, Topics topics) {
-        var unseen = new ArrayList<>(positions.keySet());
-        unseen.removeAll(ends.keySet());
-        if (!unseen.isEmpty()) {
-            ends.putAll(topics.offsets(unseen, Topics.LATEST));
+        if (call.out().checkError()) {
+            // Nobody may have seen the last records, so their offsets must not be committed.
+            reader.partitions().forEach(reader::drop);
         }
-        return positions.entrySet().stream().allMatch(entry -> entry.getValue() >= ends.get(entry.getKey()));
     }
 
-    private static void begin(Call call, PartitionReader reader) {
+    /**
+     * Whether the reader has reached the end that each partition had when this method first saw it.
+     *
+     * @throws ApiException if only partitions are left whose leaders do not answer
+     */
+    private boolean isAtEnd() {
+        var unread = reader.partitions();
+        if (nextSearch.hasPassed() && !ends.keySet().containsAll(unread)) {
+            try {
+                findEnds(unread);
+            } catch (ApiException e) {
+                // The partitions count as silent if this goes on.
+            }
+            nextSearch = Deadline.in(WAIT_MS);
+        }
+        unread.removeIf(partition -> ends.containsKey(partition) && reader.hasReached(partition, ends.get(partition)));
+        if (!unread.isEmpty()
+                && unread.stream()
+                        .allMatch(partition ->
+                                reader.silenceMs(partition) > call.client().retryMs())) {
+            throw new ApiException(
+                    ErrorCode.LEADER_NOT_AVAILABLE, unread + " could not be read to the end: no leader answers.");
+        }
+        return unread.isEmpty();
+    }
+
+    private void findEnds(Collection<TopicPartition> partitions) {
+        Map<TopicPartition, Long> times = new HashMap<>();
+        partitions.stream()
+                .filter(partition -> !ends.containsKey(partition))
+                .forEach(partition -> times.put(partition, Topics.LATEST));
+        ends.putAll(call.topics().offsetsNow(times, false).found());
+    }
+
+    private void begin() {
         List<TopicPartition> partitions = new ArrayList<>();
         for (var name : call.words()) {
             for (var partition : call.topics().ready(name, false).partitions()) {
@@ -129,13 +174,13 @@ final class ConsumeCommand {
                     "There is no partition " + call.number(PARTITION).orElseThrow() + ".");
         }
         String from = call.value(FROM).orElse("beginning");
+        findEnds(partitions);
+        Position.check(from, ends, call.streams().err()::println);
         if (Position.isOffset(from)) {
-            partitions.forEach(partition -> reader.seek(partition, Long.parseLong(from)));
-            return;
+            partitions.forEach(partition -> reader.seek(partition, Position.offset(from)));
+        } else {
+            long time = Position.time(from);
+            partitions.forEach(partition -> reader.seekToTime(partition, time));
         }
-        var ends = call.topics().offsets(partitions, Topics.LATEST);
-        call.topics()
-                .offsets(partitions, Position.time(from))
-                .forEach((partition, offset) -> reader.seek(partition, offset < 0 ? ends.get(partition) : offset));
     }
 }

@@ -4,11 +4,20 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.client.Partitioner;
 import io.barnabas.broker.client.TopicWriter;
+import io.barnabas.broker.client.WriterSettings;
+import io.barnabas.broker.tool.terminal.Heap;
+import io.barnabas.broker.tool.terminal.LineFeed;
 import io.barnabas.broker.tool.terminal.Progress;
 import io.barnabas.broker.tool.terminal.RecordLines;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.Compression;
 import joptsimple.OptionParser;
 
@@ -18,6 +27,14 @@ final class ProduceCommand {
     private static final String PARTITION = "partition";
     private static final String COMPRESSION = "compression";
     private static final int BATCH_BYTES = 64 << 10;
+    private static final int BACKOFF_MS = 100;
+    private static final int REQUEST_MS = 10_000;
+    private static final int DELIVERY_MS = 30_000;
+    private static final Set<ErrorCode> ABOUT_ONE_RECORD = EnumSet.of(
+            ErrorCode.MESSAGE_TOO_LARGE,
+            ErrorCode.RECORD_LIST_TOO_LARGE,
+            ErrorCode.INVALID_RECORD,
+            ErrorCode.INVALID_TIMESTAMP);
 
     static final Command PRODUCE = new Command(
             "produce",
@@ -26,10 +43,20 @@ final class ProduceCommand {
             ProduceCommand::options,
             ProduceCommand::produce);
 
-    private ProduceCommand() {}
+    private final Call call;
+    private final Progress progress;
+    /** Whether records were lost for a reason that would hit the next ones too. */
+    private boolean isHopeless;
+
+    private ProduceCommand(Call call) {
+        this.call = call;
+        progress = new Progress(call.streams());
+    }
 
     private static void options(OptionParser parser) {
-        parser.accepts(KEY_SEPARATOR, "the text between key and value in each line; without it, records have no key")
+        parser.accepts(
+                        KEY_SEPARATOR,
+                        "the text between key and value in each line, \\t for a tab; without it, records have no key")
                 .withRequiredArg()
                 .describedAs("TEXT");
         parser.accepts(PARTITION, "the partition of all records; without it, the key determines the partition")
@@ -51,44 +78,89 @@ final class ProduceCommand {
     }
 
     private static void produce(Call call) throws IOException {
-        var settings = new TopicWriter.Settings(
-                TopicWriter.ACKS_ALL,
-                call.value(COMPRESSION).map(ProduceCommand::compression).orElse(Compression.NONE),
-                call.number(PARTITION).orElse(TopicWriter.ANY_PARTITION),
-                BATCH_BYTES);
-        String topic = call.words().get(0);
+        var settings = settings(call);
+        var format = RecordLines.Format.of(
+                call.value(KEY_SEPARATOR).map(ProduceCommand::separator).orElse(null));
         boolean fromFile = call.words().size() > 1;
         try (InputStream in = fromFile
                 ? new FileInputStream(call.words().get(1))
                 : call.streams().in()) {
-            var writer = new TopicWriter(call.client(), call.topics(), topic, settings);
+            checkPartition(call);
             if (!fromFile && System.console() != null) {
                 call.streams().err().println("Each line becomes a record. Ctrl-D ends the input.");
             }
-            var format = RecordLines.Format.of(call.value(KEY_SEPARATOR).orElse(null));
-            copy(new RecordLines(in, format), writer, new Progress(call.streams()));
-            long count = writer.acknowledged();
-            call.streams()
-                    .err()
-                    .println("Wrote " + count + (count == 1 ? " record" : " records") + " to " + topic + ".");
+            var lines = new RecordLines(in, format);
+            lines.skipByteOrderMark();
+            new ProduceCommand(call).copy(lines, settings);
         }
     }
 
-    private static void copy(RecordLines lines, TopicWriter writer, Progress progress) throws IOException {
-        try {
-            for (var line = lines.next(); line != null; line = lines.next()) {
-                writer.add(line.key(), line.value(), line.headers());
-                if (!lines.ready()) {
-                    // There is no more input at the moment. Send the records now, so that they do not wait for the next
-                    // line.
-                    writer.flush();
-                }
-                progress.at(writer.acknowledged());
-            }
-        } finally {
-            // If a line is invalid, the lines before it must still be written.
-            writer.flush();
-            progress.end();
+    private static WriterSettings settings(Call call) {
+        var compression =
+                call.value(COMPRESSION).map(ProduceCommand::compression).orElse(Compression.NONE);
+        return new WriterSettings(
+                WriterSettings.ACKS_ALL,
+                true,
+                compression,
+                compression.defaultLevel(),
+                call.number(PARTITION).map(Partitioner::only).orElse(Partitioner.byKey(BATCH_BYTES)),
+                // Only the topic limits the size of a record.
+                new WriterSettings.Sizes(BATCH_BYTES, Integer.MAX_VALUE, Integer.MAX_VALUE),
+                new WriterSettings.Retries(Integer.MAX_VALUE, BACKOFF_MS, REQUEST_MS, DELIVERY_MS, DELIVERY_MS));
+    }
+
+    /** A tab is hard to type in a shell, so a backslash and a t stand for it. */
+    private static String separator(String typed) {
+        if (typed.isEmpty()) {
+            throw new IllegalArgumentException("--" + KEY_SEPARATOR + " must not be empty.");
         }
+        return typed.replace("\\t", "\t");
+    }
+
+    private static void checkPartition(Call call) {
+        String topic = call.words().get(0);
+        int partitions = call.topics().ready(topic, true).partitions().size();
+        int wanted = call.number(PARTITION).orElse(0);
+        if (wanted < 0 || wanted >= partitions) {
+            throw new ApiException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "Topic " + topic + " has " + partitions + " partitions, so there is no partition " + wanted + ".");
+        }
+    }
+
+    private void copy(RecordLines lines, WriterSettings settings) throws IOException {
+        String topic = call.words().get(0);
+        var writer = new TopicWriter(call.client(), call.topics(), topic, settings, this::report);
+        String problem = null;
+        try {
+            LineFeed.copy(lines, writer, () -> {
+                progress.at(writer.acknowledged());
+                return !isHopeless;
+            });
+        } catch (IllegalArgumentException | IOException | ApiException e) {
+            problem = e.getMessage();
+        } catch (OutOfMemoryError e) {
+            problem = Heap.exhausted(e).getMessage();
+        }
+        progress.end();
+        String written = "Wrote " + records(writer.acknowledged()) + " to " + topic + ".";
+        if (problem == null && writer.lost() == 0) {
+            call.streams().err().println(written);
+            return;
+        }
+        throw new IOException((problem == null ? "" : problem + "\n")
+                + written
+                + (writer.lost() == 0 ? "" : " " + records(writer.lost()) + " failed.")
+                + (problem != null || isHopeless ? " The rest of the input was not read." : ""));
+    }
+
+    private void report(List<Long> numbers, ApiException cause) {
+        progress.end();
+        call.streams().err().println(LineFeed.describeLoss(numbers, cause));
+        isHopeless |= !ABOUT_ONE_RECORD.contains(cause.error());
+    }
+
+    private static String records(long count) {
+        return count + (count == 1 ? " record" : " records");
     }
 }

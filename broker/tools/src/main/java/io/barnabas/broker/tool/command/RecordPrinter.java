@@ -10,6 +10,7 @@ import java.util.Map;
 import io.barnabas.broker.client.PartitionReader;
 import io.barnabas.broker.text.Json;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.record.Header;
 import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.TimestampType;
 
@@ -84,7 +85,18 @@ final class RecordPrinter implements PartitionReader.Sink {
             Map<String, Object> headers = new LinkedHashMap<>();
             record.headers().forEach(header -> put(headers, header.name(), header.value()));
             described.put("headers", headers);
+            // Names can repeat, and an object keeps only the last value of each.
+            described.put(
+                    "headerList",
+                    record.headers().stream().map(RecordPrinter::describe).toList());
         }
+        return described;
+    }
+
+    private static Map<String, Object> describe(Header header) {
+        Map<String, Object> described = new LinkedHashMap<>();
+        put(described, "key", header.key());
+        put(described, "value", header.value());
         return described;
     }
 

@@ -1,116 +1,109 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
+import java.util.TreeMap;
 
+import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.text.Spelling;
+import io.barnabas.broker.tool.script.ClientKeys.Kind;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 
 /**
- * Settings of Kafka's clients that somebody passes to a script. Some are used. Some have no visible effect, such as
- * buffer sizes, and are ignored. All others are refused, because ignoring them could do harm.
+ * Settings of Kafka's clients that somebody passes to a script. They are trimmed and checked as by those clients. An
+ * unknown key only gets a warning. A setting that the script cannot obey is refused, if ignoring it could do harm.
  */
 final class ClientSettings {
+    private static final int MAX_FILE_BYTES = 1 << 20;
+    private static final int API_TIMEOUT_MS = 60_000;
     private static final String SECURITY = "security.protocol";
+    private static final String UTF_8_MARK = "\u00EF\u00BB\u00BF";
 
-    private static final Set<String> USED = Set.of(
-            "acks",
-            "auto.offset.reset",
-            "client.id",
-            "compression.type",
-            "enable.auto.commit",
-            "group.id",
-            "isolation.level",
-            SECURITY);
+    private final Map<String, String> values = new TreeMap<>();
 
-    private static final Set<String> WITHOUT_EFFECT = Set.of(
-            "allow.auto.create.topics",
-            "auto.commit.interval.ms",
-            "auto.include.jmx.reporter",
-            "batch.size",
-            "bootstrap.servers",
-            "buffer.memory",
-            "check.crcs",
-            "client.dns.lookup",
-            "client.rack",
-            "connections.max.idle.ms",
-            "default.api.timeout.ms",
-            "delivery.timeout.ms",
-            "enable.idempotence",
-            "enable.metrics.push",
-            "fetch.max.bytes",
-            "fetch.max.wait.ms",
-            "fetch.min.bytes",
-            "group.protocol",
-            "heartbeat.interval.ms",
-            "key.deserializer",
-            "key.serializer",
-            "linger.ms",
-            "max.block.ms",
-            "max.in.flight.requests.per.connection",
-            "max.partition.fetch.bytes",
-            "max.poll.interval.ms",
-            "max.poll.records",
-            "max.request.size",
-            "metadata.max.age.ms",
-            "metadata.max.idle.ms",
-            "metadata.recovery.strategy",
-            "receive.buffer.bytes",
-            "reconnect.backoff.max.ms",
-            "reconnect.backoff.ms",
-            "request.timeout.ms",
-            "retries",
-            "retry.backoff.max.ms",
-            "retry.backoff.ms",
-            "send.buffer.bytes",
-            "session.timeout.ms",
-            "socket.connection.setup.timeout.max.ms",
-            "socket.connection.setup.timeout.ms",
-            "value.deserializer",
-            "value.serializer");
-
-    private final Map<String, String> values = new HashMap<>();
-
-    private ClientSettings() {}
+    private ClientSettings(Map<String, String> given) {
+        given.forEach((key, value) -> values.put(key, value.trim()));
+    }
 
     /**
-     * Reads settings.
+     * Reads the settings of a script for administration.
      *
      * @param file the name of a properties file
      * @param pairs "key=value", which take precedence over the file
-     * @throws UnsupportedOperationException for a setting that is not supported
      */
     static ClientSettings read(ScriptCall call, Optional<String> file, List<String> pairs) throws IOException {
-        var settings = new ClientSettings();
-        settings.values.putAll(properties(file));
-        settings.values.putAll(pairs(pairs));
-        for (var setting : settings.values.entrySet()) {
-            boolean known = USED.contains(setting.getKey()) || WITHOUT_EFFECT.contains(setting.getKey());
-            boolean secured =
-                    setting.getKey().equals(SECURITY) && !setting.getValue().equalsIgnoreCase("PLAINTEXT");
-            if (!known || secured) {
-                throw call.unsupported(
-                        "the client setting " + setting.getKey() + (secured ? "=" + setting.getValue() : ""));
+        var given = properties(file);
+        given.putAll(pairs(pairs));
+        return checked(call, Kind.ADMIN, given);
+    }
+
+    /**
+     * Checks settings for a kind of client.
+     *
+     * @throws ApiException for an invalid value
+     * @throws UnsupportedOperationException for a setting that is not supported
+     */
+    static ClientSettings checked(ScriptCall call, Kind kind, Map<String, String> given) {
+        var settings = new ClientSettings(given);
+        settings.values.forEach((key, value) -> {
+            var expected = ClientKeys.objection(kind, key, value);
+            if (expected.isPresent()) {
+                throw invalid("Invalid value \"" + value + "\" for " + key + ": it must be " + expected.get() + ".");
             }
+            if (!ClientKeys.isKnown(key)) {
+                call.streams()
+                        .err()
+                        .println("WARN The client setting " + key + " is unknown and has no effect."
+                                + Spelling.suggestion(key, ClientKeys.names()));
+            }
+        });
+        if (!settings.get(SECURITY).orElse("PLAINTEXT").equalsIgnoreCase("PLAINTEXT")) {
+            settings.refuse(call, SECURITY);
+        }
+        settings.refuse(call, "config.providers", "security.providers");
+        if (kind != Kind.ADMIN) {
+            settings.refuse(call, "interceptor.classes");
         }
         return settings;
+    }
+
+    /** Refuses keys that have a value. */
+    void refuse(ScriptCall call, String... keys) {
+        for (var key : keys) {
+            if (!get(key).orElse("").isEmpty()) {
+                throw call.unsupported("the client setting " + key + "=" + values.get(key));
+            }
+        }
+    }
+
+    static ApiException invalid(String message) {
+        return new ApiException(ErrorCode.INVALID_CONFIG, message);
     }
 
     /** The settings in a properties file; empty if there is no file. */
     static Map<String, String> properties(Optional<String> file) throws IOException {
         var properties = new Properties();
         if (file.isPresent()) {
-            try (var in = Files.newInputStream(Path.of(file.get()))) {
-                properties.load(in);
-            } catch (java.nio.file.NoSuchFileException e) {
+            try {
+                properties.load(new StringReader(text(Path.of(file.get()))));
+            } catch (NoSuchFileException e) {
                 throw new IOException("There is no file " + file.get() + ".", e);
+            } catch (IOException | IllegalArgumentException e) {
+                throw new IOException("The file " + file.get() + " cannot be read: " + e.getMessage(), e);
             }
         }
         Map<String, String> values = new HashMap<>();
@@ -118,17 +111,36 @@ final class ClientSettings {
         return values;
     }
 
-    /** Parses "key=value". */
+    /** Kafka reads ISO 8859-1, so the same bytes must name the same group here. Windows may add a byte order mark. */
+    private static String text(Path file) throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new IOException("it has more than " + MAX_FILE_BYTES + " bytes.");
+            }
+            var text = new String(bytes, ISO_8859_1);
+            if (text.startsWith("\u00FF\u00FE") || text.startsWith("\u00FE\u00FF")) {
+                return new String(bytes, UTF_16);
+            }
+            return text.startsWith(UTF_8_MARK) ? text.substring(UTF_8_MARK.length()) : text;
+        }
+    }
+
+    /** Parses "key=value". As in Kafka's scripts, a key alone has an empty value. */
     static Map<String, String> pairs(List<String> pairs) {
         Map<String, String> values = new HashMap<>();
         for (var pair : pairs) {
-            int equals = pair.indexOf('=');
-            if (equals < 1) {
-                throw new UsageException("Invalid command line properties: " + pair + ". Write KEY=VALUE.");
-            }
-            values.put(pair.substring(0, equals), pair.substring(equals + 1));
+            String[] parts = pair.split("=", 2);
+            values.put(parts[0], parts.length > 1 ? parts[1] : "");
         }
         return values;
+    }
+
+    /** These settings with one more. */
+    ClientSettings with(String key, String value) {
+        var changed = new HashMap<>(values);
+        changed.put(key, value);
+        return new ClientSettings(changed);
     }
 
     /**
@@ -137,11 +149,45 @@ final class ClientSettings {
      * @param clientId used if the settings have none
      */
     Client adminClient(List<HostPort> bootstrap, String clientId) {
-        int limitMs = get("default.api.timeout.ms").map(String::trim).map(Integer::parseInt).orElse(60_000);
-        return new Client(bootstrap, get("client.id").orElse(clientId), limitMs, limitMs);
+        int requestMs = count("request.timeout.ms", Client.REQUEST_TIMEOUT_MS);
+        int limitMs = count("default.api.timeout.ms", Math.max(API_TIMEOUT_MS, requestMs));
+        int responseMs = has("request.timeout.ms") ? requestMs : limitMs;
+        return new Client(
+                bootstrap, get("client.id").orElse(clientId), new Client.Limits(limitMs, limitMs, responseMs, limitMs));
+    }
+
+    /** Creates the client of a console script, whose writer or reader has time limits of its own. */
+    Client consoleClient(ScriptCall call, String clientId, int responseMs) {
+        call.require("bootstrap-server");
+        try {
+            var client = new Client(
+                    Addresses.parse(call.value("bootstrap-server").orElseThrow(), 0),
+                    get("client.id").orElse(clientId),
+                    Client.Limits.within(responseMs));
+            client.onLongWait(call.streams().err()::println);
+            return client;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(e.getMessage());
+        }
+    }
+
+    boolean has(String key) {
+        return values.containsKey(key);
     }
 
     Optional<String> get(String key) {
         return Optional.ofNullable(values.get(key));
+    }
+
+    boolean flag(String key, boolean otherwise) {
+        return get(key).map(Boolean::parseBoolean).orElse(otherwise);
+    }
+
+    int count(String key, int otherwise) {
+        return get(key).map(Integer::parseInt).orElse(otherwise);
+    }
+
+    long longCount(String key, long otherwise) {
+        return get(key).map(Long::parseLong).orElse(otherwise);
     }
 }

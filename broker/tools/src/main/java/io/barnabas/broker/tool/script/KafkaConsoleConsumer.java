@@ -1,21 +1,24 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 
+import io.barnabas.broker.client.AllPartitions;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.GroupMember;
 import io.barnabas.broker.client.PartitionReader;
+import io.barnabas.broker.client.RecordSource;
 import io.barnabas.broker.client.Subscription;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.tool.terminal.Heap;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.record.Record;
-import io.barnabas.protocol.record.TimestampType;
 import joptsimple.OptionParser;
 
 /**
@@ -24,16 +27,6 @@ import joptsimple.OptionParser;
  */
 final class KafkaConsoleConsumer implements Script {
     private static final String FORMATTERS = "org.apache.kafka.tools.consumer.";
-    private static final int WAIT_MS = 250;
-
-    /** The source of the records, with or without a group. */
-    @FunctionalInterface
-    private interface Source extends AutoCloseable {
-        void poll(int maxWaitMs, PartitionReader.Sink sink);
-
-        @Override
-        default void close() {}
-    }
 
     @Override
     public void declare(OptionParser parser) {
@@ -75,17 +68,17 @@ final class KafkaConsoleConsumer implements Script {
         parser.accepts("formatter-config", "a file with such properties")
                 .withRequiredArg()
                 .describedAs("FILE");
-        parser.accepts("formatter", "DefaultMessageFormatter or NoOpMessageFormatter")
+        parser.accepts("formatter", "one of Kafka's own formatters in " + FORMATTERS + "*")
                 .withRequiredArg()
                 .describedAs("CLASS");
-        parser.accepts("key-deserializer", "how to read keys; for numbers and strings")
+        parser.accepts("key-deserializer", "how to read keys: one of Kafka's own deserializers")
                 .withRequiredArg()
                 .describedAs("CLASS");
-        parser.accepts("value-deserializer", "how to read values; for numbers and strings")
+        parser.accepts("value-deserializer", "how to read values: one of Kafka's own deserializers")
                 .withRequiredArg()
                 .describedAs("CLASS");
         parser.accepts("skip-message-on-error", "continues after a record that cannot be printed");
-        parser.accepts("enable-systest-events", "is not supported");
+        parser.accepts("enable-systest-events", "prints shutdown_complete at the end");
         parser.accepts("command-property", "a setting for the client")
                 .withRequiredArg()
                 .describedAs("KEY=VALUE");
@@ -100,80 +93,56 @@ final class KafkaConsoleConsumer implements Script {
     @Override
     public int run(ScriptCall call) throws IOException {
         check(call);
-        String pairs = call.either("command-property", "consumer-property", "Option --");
-        String file = call.either("command-config", "consumer.config", "Option --");
-        var settings = ClientSettings.read(call, call.value(file), call.values(pairs));
-        var group = group(call, settings);
-        var format = format(call);
-        var client = call.connect(settings);
+        var settings = settings(call);
+        var group =
+                ConsumerSettings.group(call, settings, settings.get("group.id").orElse(null));
+        var loop = new ConsoleLoop(call, formatter(call));
+        int responseMs = settings.count("request.timeout.ms", Client.REQUEST_TIMEOUT_MS);
         call.out().flush();
 
         // The JVM waits until the group has been left and everything is written.
-        try (var interruption = new Interruption()) {
-            var printer = new Printer(call, format, interruption);
-            try (var source = open(call, client, settings, group)) {
-                printer.read(source);
-            } catch (ApiException e) {
-                // Kafka's script also ends with 0 here.
-                call.streams().err().println("ERROR " + e.getMessage());
-            } finally {
+        try (var interruption = new Interruption();
+                var client = settings.consoleClient(call, "console-consumer", responseMs)) {
+            var topics = new Topics(client);
+            var reader = new PartitionReader(client, topics, ConsumerSettings.reader(settings));
+            if (settings.flag("allow.auto.create.topics", true)) {
+                reader.allowCreation();
+            }
+            RecordSource source;
+            if (call.has("partition")) {
+                source = seek(call, reader);
+            } else if (group.group() == null) {
+                source = new AllPartitions(reader, subscription(call, settings));
+            } else {
+                source = new GroupMember(client, topics, reader, subscription(call, settings), group);
+            }
+            client.giveUpWhen(() -> loop.isOver(source, interruption));
+            read(call, loop, source, reader, interruption);
+        } catch (OutOfMemoryError e) {
+            throw Heap.exhausted(e);
+        }
+        return loop.hasFailed() ? 1 : 0;
+    }
+
+    private static void read(
+            ScriptCall call, ConsoleLoop loop, RecordSource source, PartitionReader reader, Interruption interruption) {
+        try (source) {
+            loop.read(source, interruption);
+            if (call.out().checkError()) {
+                // Nobody may have seen the last records, so their offsets must not be committed.
+                reader.partitions().forEach(reader::drop);
+            }
+        } catch (ApiException e) {
+            // Kafka's script also ends with 0 here.
+            call.streams().err().println("ERROR " + e.getMessage());
+        } finally {
+            call.out().flush();
+            call.streams().err().println("Processed a total of " + loop.count() + " messages");
+            if (call.has("enable-systest-events")) {
+                call.out().println("shutdown_complete");
                 call.out().flush();
-                call.streams().err().println("Processed a total of " + printer.count + " messages");
             }
         }
-        return 0;
-    }
-
-    /** @param group null to read without one */
-    private static Source open(ScriptCall call, Client client, ClientSettings settings, String group) {
-        long from = begin(call, settings);
-        String isolation = call.value("isolation-level")
-                .or(() -> settings.get("isolation.level"))
-                .orElse("read_uncommitted");
-        var topics = call.topics();
-        var reader = new PartitionReader(client, topics, isolation.equals("read_committed"));
-        reader.resetTo(from);
-        var names = call.value("topic").map(List::of).orElse(null);
-        String pattern = call.value("include").orElse(null);
-        if (call.has("partition")) {
-            topics.ready(names.get(0), true);
-            seek(
-                    call,
-                    reader,
-                    new TopicPartition(names.get(0), call.number("partition").orElseThrow()));
-            return reader::poll;
-        }
-        if (group == null) {
-            var matches = pattern == null ? null : Pattern.compile(pattern).asMatchPredicate();
-            return new Subscription(client, topics, reader, names, matches, from)::poll;
-        }
-        if (names != null) {
-            topics.ready(names.get(0), true);
-        }
-        boolean commits = !settings.get("enable.auto.commit").orElse("true").equals("false");
-        var member = new GroupMember(
-                client, topics, reader, group, names == null ? List.of() : names, pattern, from, commits);
-        return new Source() {
-            @Override
-            public void poll(int maxWaitMs, PartitionReader.Sink sink) {
-                member.poll(maxWaitMs, sink);
-            }
-
-            @Override
-            public void close() {
-                member.close();
-            }
-        };
-    }
-
-    /** Where to begin in partitions without a committed offset. */
-    private static long begin(ScriptCall call, ClientSettings settings) {
-        String reset = settings.get("auto.offset.reset").orElse(call.has("from-beginning") ? "earliest" : "latest");
-        if (call.has("from-beginning") && !reset.equals("earliest")) {
-            throw new UsageException("Can't simultaneously specify --from-beginning and 'auto.offset.reset=" + reset
-                    + "', please remove one option");
-        }
-        return reset.equals("earliest") ? Topics.EARLIEST : Topics.LATEST;
     }
 
     private static void check(ScriptCall call) {
@@ -191,102 +160,87 @@ final class KafkaConsoleConsumer implements Script {
             throw new UsageException("The partition is required when offset is specified.");
         }
         call.require("bootstrap-server");
-        call.refuse("enable-systest-events");
     }
 
-    /** Null if no group is named. */
-    private static String group(ScriptCall call, ClientSettings settings) {
-        Set<String> groups = new LinkedHashSet<>();
-        call.value("group").ifPresent(groups::add);
-        settings.get("group.id").ifPresent(groups::add);
+    private static ClientSettings settings(ScriptCall call) throws IOException {
+        String pairsOption = call.either("command-property", "consumer-property", "Option --");
+        var given =
+                ClientSettings.properties(call.value(call.either("command-config", "consumer.config", "Option --")));
+        var pairs = ClientSettings.pairs(call.values(pairsOption));
+        var groups = Stream.of(call.value("group").orElse(null), given.get("group.id"), pairs.get("group.id"))
+                .filter(Objects::nonNull)
+                .map(String::trim)
+                .distinct()
+                .toList();
         if (groups.size() > 1) {
             throw new UsageException("There are different group ids: " + String.join(", ", groups));
         }
         if (!groups.isEmpty() && call.has("partition")) {
             throw new UsageException("Options group and partition cannot be specified together.");
         }
-        return groups.isEmpty() ? null : groups.iterator().next();
+        given.putAll(pairs);
+        groups.forEach(group -> given.put("group.id", group));
+        call.value("isolation-level").ifPresent(level -> given.put("isolation.level", level));
+        if (call.has("from-beginning")) {
+            String reset = given.computeIfAbsent("auto.offset.reset", key -> "earliest")
+                    .trim();
+            if (!reset.equals("earliest")) {
+                throw new UsageException("Can't simultaneously specify --from-beginning and 'auto.offset.reset=" + reset
+                        + "', please remove one option");
+            }
+        }
+        return ClientSettings.checked(call, ClientKeys.Kind.CONSUMER, given);
     }
 
-    /** Null if nothing is to be printed. */
-    private static RecordFormat format(ScriptCall call) throws IOException {
-        String formatter = call.value("formatter").orElse(FORMATTERS + "DefaultMessageFormatter");
+    private static Subscription subscription(ScriptCall call, ClientSettings settings) {
+        if (call.has("topic")) {
+            String topic = call.value("topic").orElseThrow();
+            if (topic.isBlank()) {
+                throw new UsageException("The name of the topic is empty.");
+            }
+            return Subscription.of(List.of(topic));
+        }
+        try {
+            var pattern = Pattern.compile(call.value("include").orElseThrow());
+            return Subscription.matching(pattern.asMatchPredicate(), !settings.flag("exclude.internal.topics", true));
+        } catch (PatternSyntaxException e) {
+            throw new UsageException("--include needs a regular expression: " + e.getDescription() + ".");
+        }
+    }
+
+    private static ConsoleLoop.Formatter formatter(ScriptCall call) throws IOException {
+        String name = call.value("formatter").orElse(FORMATTERS + "DefaultMessageFormatter");
         String pairs = call.either("formatter-property", "property", "Option --");
         var properties = ClientSettings.properties(call.value("formatter-config"));
-        call.value("key-deserializer").ifPresent(name -> properties.put("key.deserializer", name));
-        call.value("value-deserializer").ifPresent(name -> properties.put("value.deserializer", name));
+        call.value("key-deserializer").ifPresent(type -> properties.put("key.deserializer", type));
+        call.value("value-deserializer").ifPresent(type -> properties.put("value.deserializer", type));
         properties.putAll(ClientSettings.pairs(call.values(pairs)));
-        return switch (formatter) {
-            case FORMATTERS + "DefaultMessageFormatter" -> new RecordFormat(call, properties);
-            case FORMATTERS + "NoOpMessageFormatter" -> null;
-            default -> throw call.unsupported("the formatter " + formatter);
+        String own = name.startsWith(FORMATTERS) ? name.substring(FORMATTERS.length()) : "";
+        return switch (own) {
+            // Kafka's logging formatter also logs each record, at a level that its scripts do not show.
+            case "DefaultMessageFormatter", "LoggingMessageFormatter" -> new RecordFormat(call, properties);
+            case "NoOpMessageFormatter" -> (partition, record, type) -> {};
+            default ->
+                CoordinatorFormat.named(own, call.out()).orElseThrow(() -> call.unsupported("the formatter " + name));
         };
     }
 
-    private static void seek(ScriptCall call, PartitionReader reader, TopicPartition partition) {
+    private static PartitionReader seek(ScriptCall call, PartitionReader reader) {
+        var partition = new TopicPartition(
+                call.value("topic").orElseThrow(), call.number("partition").orElseThrow());
         String offset =
                 call.has("from-beginning") ? "earliest" : call.value("offset").orElseThrow();
-        switch (offset.toLowerCase(java.util.Locale.ROOT)) {
-            case "earliest" ->
-                call.topics().offsets(List.of(partition), Topics.EARLIEST).forEach(reader::seek);
-            case "latest" ->
-                call.topics().offsets(List.of(partition), Topics.LATEST).forEach(reader::seek);
+        switch (offset.toLowerCase(Locale.ROOT)) {
+            case "earliest" -> reader.seekToTime(partition, Topics.EARLIEST);
+            case "latest" -> reader.seekToTime(partition, Topics.LATEST);
             default -> {
-                if (!offset.matches("\\d{1,18}")) {
+                if (!offset.matches("\\+?\\d{1,18}")) {
                     throw new UsageException("The provided offset value '" + offset
                             + "' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.");
                 }
                 reader.seek(partition, Long.parseLong(offset));
             }
         }
-    }
-
-    /**
-     * Prints records until the maximum is reached, the timeout passes without a record, or the user stops the program.
-     */
-    private static final class Printer {
-        private final ScriptCall call;
-        private final RecordFormat format;
-        private final Interruption interruption;
-        private final int max;
-        private final long timeoutMs;
-        private int count;
-
-        Printer(ScriptCall call, RecordFormat format, Interruption interruption) {
-            this.call = call;
-            this.format = format;
-            this.interruption = interruption;
-            int given = call.number("max-messages").orElse(-1);
-            max = given < 0 ? Integer.MAX_VALUE : given;
-            timeoutMs = call.number("timeout-ms").filter(ms -> ms >= 0).orElse(Integer.MAX_VALUE);
-        }
-
-        void read(Source source) {
-            long last = System.nanoTime();
-            while (count < max && !interruption.requested()) {
-                int before = count;
-                source.poll((int) Math.min(WAIT_MS, timeoutMs), this::accept);
-                if (call.out().checkError()) {
-                    call.streams().err().println("Unable to write to standard out, closing consumer.");
-                    return;
-                }
-                if (count > before) {
-                    last = System.nanoTime();
-                } else if (System.nanoTime() - last > timeoutMs * 1_000_000) {
-                    return;
-                }
-            }
-        }
-
-        private boolean accept(TopicPartition partition, Record record, TimestampType type) {
-            if (count == max) {
-                return false;
-            }
-            count++;
-            if (format != null) {
-                format.print(partition, record, type, call.out());
-            }
-            return true;
-        }
+        return reader;
     }
 }

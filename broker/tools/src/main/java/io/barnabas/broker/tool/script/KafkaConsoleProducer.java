@@ -1,29 +1,38 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.client.TopicWriter;
+import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.tool.terminal.Heap;
+import io.barnabas.broker.tool.terminal.LineFeed;
 import io.barnabas.broker.tool.terminal.RecordLines;
-import io.barnabas.protocol.ApiException;
-import io.barnabas.protocol.record.Compression;
 import joptsimple.OptionParser;
 
 /** {@code kafka-console-producer.sh}: writes each line of the standard input as a record. */
 final class KafkaConsoleProducer implements Script {
     private static final String READER = "org.apache.kafka.tools.LineMessageReader";
-    /** Options that tune Kafka's producer and change nothing that can be seen from outside. */
-    private static final List<String> WITHOUT_EFFECT = List.of(
-            "max-block-ms",
-            "max-memory-bytes",
-            "message-send-max-retries",
-            "metadata-expiry-ms",
-            "request-timeout-ms",
-            "retry-backoff-ms",
-            "socket-buffer-size",
-            "timeout");
+    /** The time for a handshake or for metadata, however short the timeout for records is. */
+    private static final int RESPONSE_MS = 30_000;
+
+    /** An option that sets a key of the producer. Of two for one key, the later one here wins. */
+    private record Shortcut(String option, String key) {}
+
+    private static final List<Shortcut> SHORTCUTS = List.of(
+            new Shortcut("request-required-acks", "acks"),
+            new Shortcut("batch-size", "batch.size"),
+            new Shortcut("max-partition-memory-bytes", "batch.size"),
+            new Shortcut("max-block-ms", "max.block.ms"),
+            new Shortcut("max-memory-bytes", "buffer.memory"),
+            new Shortcut("message-send-max-retries", "retries"),
+            new Shortcut("metadata-expiry-ms", "metadata.max.age.ms"),
+            new Shortcut("request-timeout-ms", "request.timeout.ms"),
+            new Shortcut("retry-backoff-ms", "retry.backoff.ms"),
+            new Shortcut("socket-buffer-size", "send.buffer.bytes"),
+            new Shortcut("timeout", "linger.ms"));
 
     @Override
     public void declare(OptionParser parser) {
@@ -33,16 +42,6 @@ final class KafkaConsoleProducer implements Script {
         parser.accepts("compression-codec", "none, gzip, snappy, lz4 or zstd; gzip without a value")
                 .withOptionalArg()
                 .describedAs("CODEC");
-        parser.accepts("request-required-acks", "0, 1 or all; all if not given")
-                .withRequiredArg()
-                .describedAs("ACKS");
-        parser.accepts("batch-size", "sends a batch when it has this many bytes")
-                .withRequiredArg()
-                .describedAs("BYTES")
-                .defaultsTo("16384");
-        parser.accepts("max-partition-memory-bytes", "the same as --batch-size")
-                .withRequiredArg()
-                .describedAs("BYTES");
         parser.accepts(
                         "reader-property",
                         "parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, "
@@ -64,10 +63,10 @@ final class KafkaConsoleProducer implements Script {
         parser.accepts("producer.config", "the same as --command-config")
                 .withRequiredArg()
                 .describedAs("FILE");
-        parser.accepts("line-reader", "is not supported").withRequiredArg().describedAs("CLASS");
-        WITHOUT_EFFECT.forEach(option -> parser.accepts(option, "has no effect on the output")
+        parser.accepts("line-reader", "only " + READER).withRequiredArg().describedAs("CLASS");
+        SHORTCUTS.forEach(shortcut -> parser.accepts(shortcut.option(), "sets " + shortcut.key())
                 .withRequiredArg()
-                .describedAs("N"));
+                .describedAs("VALUE"));
     }
 
     @Override
@@ -82,41 +81,65 @@ final class KafkaConsoleProducer implements Script {
                             "Warning: --max-partition-memory-bytes is deprecated and will be removed in Apache Kafka 5.0."
                                     + " Use --batch-size instead.");
         }
-        if (call.has("line-reader") && !call.value("line-reader").orElseThrow().equals(READER)) {
-            call.refuse("line-reader");
+        String reader = call.value("line-reader").orElse(READER);
+        if (!reader.equals(READER)) {
+            throw call.unsupported("the line reader " + reader);
         }
         call.out().flush();
-        var settings = ClientSettings.read(call, call.value(file), call.values(pairs));
+        var settings = settings(call, file, pairs);
+        var writing = ProducerSettings.of(call, settings);
         var reading = ClientSettings.properties(call.value("reader-config"));
+        reading.put("topic", call.value("topic").orElseThrow());
         reading.putAll(ClientSettings.pairs(call.values(readerPairs)));
 
-        var client = call.connect(settings);
-        var lines = new RecordLines(call.streams().in(), format(reading));
-        try {
-            copy(
-                    lines,
-                    new TopicWriter(client, call.topics(), call.value("topic").orElseThrow(), how(call, settings)),
-                    call);
-            return 0;
-        } catch (ApiException e) {
-            // Kafka's script also ends with 0 if it could write nothing.
-            call.streams().err().println("ERROR " + e.getMessage());
-            return 0;
+        var err = call.streams().err();
+        try (var client = settings.consoleClient(call, "console-producer", RESPONSE_MS)) {
+            var writer = new TopicWriter(
+                    client,
+                    new Topics(client),
+                    reading.get("topic"),
+                    writing,
+                    (numbers, cause) -> err.println("ERROR " + LineFeed.describeLoss(numbers, cause)));
+            return copy(new RecordLines(call.streams().in(), format(reading)), writer, call);
         } catch (IllegalArgumentException e) {
-            call.streams().err().println(e.getMessage());
+            err.println(e.getMessage());
             return 1;
+        } catch (OutOfMemoryError e) {
+            throw Heap.exhausted(e);
         }
     }
 
+    private static ClientSettings settings(ScriptCall call, String file, String pairs) throws IOException {
+        var given = ClientSettings.properties(call.value(file));
+        given.putAll(ClientSettings.pairs(call.values(pairs)));
+        SHORTCUTS.forEach(
+                shortcut -> call.value(shortcut.option()).ifPresent(value -> given.put(shortcut.key(), value)));
+        // As in Kafka's script, only the option chooses the codec.
+        given.put(
+                "compression.type",
+                call.value("compression-codec")
+                        .filter(name -> !name.isEmpty())
+                        .orElse(call.has("compression-codec") ? "gzip" : "none"));
+        return ClientSettings.checked(call, ClientKeys.Kind.PRODUCER, given);
+    }
+
     private static RecordLines.Format format(Map<String, String> properties) {
-        boolean keys = isTrue(properties, "parse.key");
-        boolean headers = isTrue(properties, "parse.headers");
+        String keySeparator = properties.getOrDefault("key.separator", "\t");
+        String delimiter = properties.getOrDefault("headers.delimiter", "\t");
+        String separator = properties.getOrDefault("headers.separator", ",");
+        String headerKeySeparator = properties.getOrDefault("headers.key.separator", ":");
+        String nullMarker = properties.get("null.marker");
+        var ofHeaders = new HashSet<>(List.of(delimiter, separator, headerKeySeparator));
+        if (ofHeaders.size() < 3 || ofHeaders.contains(nullMarker) || keySeparator.equals(nullMarker)) {
+            throw new IllegalArgumentException("headers.delimiter, headers.separator and headers.key.separator must"
+                    + " differ from each other, and null.marker must differ from them and from key.separator.");
+        }
         return new RecordLines.Format(
-                keys ? properties.getOrDefault("key.separator", "\t") : null,
-                headers ? properties.getOrDefault("headers.delimiter", "\t") : null,
-                properties.getOrDefault("headers.separator", ","),
-                properties.getOrDefault("headers.key.separator", ":"),
-                properties.get("null.marker"),
+                isTrue(properties, "parse.key") ? keySeparator : null,
+                isTrue(properties, "parse.headers") ? delimiter : null,
+                separator,
+                headerKeySeparator,
+                nullMarker,
                 isTrue(properties, "ignore.error"));
     }
 
@@ -124,60 +147,20 @@ final class KafkaConsoleProducer implements Script {
         return properties.getOrDefault(key, "").trim().equalsIgnoreCase("true");
     }
 
-    private static TopicWriter.Settings how(ScriptCall call, ClientSettings settings) {
-        String acks = call.value("request-required-acks")
-                .or(() -> settings.get("acks"))
-                .orElse("all");
-        String codec = call.has("compression-codec")
-                ? call.value("compression-codec")
-                        .filter(name -> !name.isEmpty())
-                        .orElse("gzip")
-                : Compression.NONE.configName();
-        return new TopicWriter.Settings(
-                switch (acks) {
-                    case "0" -> 0;
-                    case "1" -> 1;
-                    case "-1", "all" -> TopicWriter.ACKS_ALL;
-                    default -> throw new UsageException("Invalid value " + acks + " for configuration acks");
-                },
-                Arrays.stream(Compression.values())
-                        .filter(candidate -> candidate.configName().equals(codec))
-                        .findFirst()
-                        .orElseThrow(() -> new UsageException("Unknown compression name: " + codec)),
-                TopicWriter.ANY_PARTITION,
-                call.number("max-partition-memory-bytes")
-                        .or(() -> call.number("batch-size"))
-                        .orElseThrow());
-    }
-
-    private static void copy(RecordLines lines, TopicWriter writer, ScriptCall call) throws IOException {
+    /** Like Kafka's script, goes on after a lost record and ends with 0, except with {@code --sync}. */
+    private static int copy(RecordLines lines, TopicWriter writer, ScriptCall call) throws IOException {
         boolean prompts = System.console() != null;
-        try {
-            while (true) {
-                if (prompts) {
-                    call.out().print(">");
-                    call.out().flush();
-                }
-                var line = lines.next();
-                if (line == null) {
-                    return;
-                }
-                reporting(call, () -> writer.add(line.key(), line.value(), line.headers()));
-                if (call.has("sync") || !lines.ready()) {
-                    reporting(call, writer::flush);
-                }
+        boolean isSync = call.has("sync");
+        LineFeed.copy(lines, writer, () -> {
+            if (isSync) {
+                writer.flush();
             }
-        } finally {
-            reporting(call, writer::flush);
-        }
-    }
-
-    /** Like Kafka's script, continues after a record that the broker refused. */
-    private static void reporting(ScriptCall call, Runnable write) {
-        try {
-            write.run();
-        } catch (ApiException e) {
-            call.streams().err().println("ERROR " + e.getMessage());
-        }
+            if (prompts) {
+                call.out().print(">");
+                call.out().flush();
+            }
+            return !isSync || writer.lost() == 0;
+        });
+        return isSync && writer.lost() > 0 ? 1 : 0;
     }
 }

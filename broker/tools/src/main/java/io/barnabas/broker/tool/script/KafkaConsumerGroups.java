@@ -96,7 +96,10 @@ final class KafkaConsumerGroups implements Script {
             return 0;
         }
         try {
-            call.client();
+            var settings = ClientSettings.read(call, call.value("command-config"), List.of());
+            call.connect(call.number("timeout")
+                    .map(ms -> settings.with("default.api.timeout.ms", ms.toString()))
+                    .orElse(settings));
             if (call.has("list")) {
                 list(call);
             } else if (call.has("describe")) {

@@ -14,9 +14,8 @@ import io.barnabas.protocol.record.TimestampType;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** How {@code kafka-console-consumer.sh} prints a record: columns that properties turn on and off. */
-final class RecordFormat {
-    private static final String DESERIALIZERS = "org.apache.kafka.common.serialization.";
-
+final class RecordFormat implements ConsoleLoop.Formatter {
+    private final PrintStream out;
     private final Map<String, String> properties;
     private final ByteBuffer separator;
     private final ByteBuffer end;
@@ -29,13 +28,14 @@ final class RecordFormat {
     /** @throws UnsupportedOperationException for a deserializer that is not supported */
     RecordFormat(ScriptCall call, Map<String, String> properties) {
         this.properties = properties;
+        out = call.out();
         separator = text("key.separator", "\t");
         end = text("line.separator", "\n");
         headersSeparator = text("headers.separator", ",");
         nothing = text("null.literal", "null");
-        keys = deserializer(call, "key.deserializer");
-        values = deserializer(call, "value.deserializer");
-        headerValues = deserializer(call, "headers.deserializer");
+        keys = Deserializers.of(call, properties, "key.deserializer");
+        values = Deserializers.of(call, properties, "value.deserializer");
+        headerValues = Deserializers.of(call, properties, "headers.deserializer");
     }
 
     private ByteBuffer text(String property, String otherwise) {
@@ -49,21 +49,8 @@ final class RecordFormat {
                 .equalsIgnoreCase("true");
     }
 
-    /** Numbers are written as text; all other types are text already. */
-    private UnaryOperator<ByteBuffer> deserializer(ScriptCall call, String property) {
-        String name = properties.getOrDefault(property, DESERIALIZERS + "StringDeserializer");
-        return switch (name.startsWith(DESERIALIZERS) ? name.substring(DESERIALIZERS.length()) : "") {
-            case "StringDeserializer" -> bytes -> bytes;
-            case "LongDeserializer" -> bytes -> UTF_8.encode(Long.toString(bytes.getLong(bytes.position())));
-            case "IntegerDeserializer" -> bytes -> UTF_8.encode(Integer.toString(bytes.getInt(bytes.position())));
-            case "ShortDeserializer" -> bytes -> UTF_8.encode(Short.toString(bytes.getShort(bytes.position())));
-            case "DoubleDeserializer" -> bytes -> UTF_8.encode(Double.toString(bytes.getDouble(bytes.position())));
-            case "FloatDeserializer" -> bytes -> UTF_8.encode(Float.toString(bytes.getFloat(bytes.position())));
-            default -> throw call.unsupported("the deserializer " + name);
-        };
-    }
-
-    void print(TopicPartition partition, Record record, TimestampType type, PrintStream out) {
+    @Override
+    public void print(TopicPartition partition, Record record, TimestampType type) {
         List<Runnable> columns = new ArrayList<>();
         if (has("timestamp")) {
             columns.add(() ->
@@ -82,42 +69,46 @@ final class RecordFormat {
             columns.add(() -> out.print("Epoch:NOT_PRESENT"));
         }
         if (has("headers")) {
-            columns.add(() -> printHeaders(record, out));
+            columns.add(() -> printHeaders(record));
         }
         if (has("key")) {
-            columns.add(() -> write(record.key(), keys, out));
+            columns.add(() -> write(record.key(), keys));
         }
         if (has("value")) {
-            columns.add(() -> write(record.value(), values, out));
+            columns.add(() -> write(record.value(), values));
         }
         for (int i = 0; i < columns.size(); i++) {
             columns.get(i).run();
-            write(i < columns.size() - 1 ? separator : end, out);
+            write(i < columns.size() - 1 ? separator : end);
         }
     }
 
-    private void printHeaders(Record record, PrintStream out) {
+    private void printHeaders(Record record) {
         if (record.headers().isEmpty()) {
             out.print("NO_HEADERS");
         }
         for (int i = 0; i < record.headers().size(); i++) {
             var header = record.headers().get(i);
             if (i > 0) {
-                write(headersSeparator, out);
+                write(headersSeparator);
             }
-            write(header.key(), out);
+            write(header.key());
             out.write(':');
-            write(header.value(), headerValues, out);
+            write(header.value(), headerValues);
         }
     }
 
-    private void write(ByteBuffer bytes, UnaryOperator<ByteBuffer> deserializer, PrintStream out) {
-        write(bytes == null ? nothing : deserializer.apply(bytes), out);
+    private void write(ByteBuffer bytes, UnaryOperator<ByteBuffer> deserializer) {
+        write(bytes == null ? nothing : deserializer.apply(bytes));
     }
 
-    private static void write(ByteBuffer bytes, PrintStream out) {
-        byte[] copy = new byte[bytes.remaining()];
-        bytes.duplicate().get(copy);
-        out.write(copy, 0, copy.length);
+    private void write(ByteBuffer bytes) {
+        if (bytes.hasArray()) {
+            out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        } else {
+            byte[] copy = new byte[bytes.remaining()];
+            bytes.duplicate().get(copy);
+            out.write(copy, 0, copy.length);
+        }
     }
 }

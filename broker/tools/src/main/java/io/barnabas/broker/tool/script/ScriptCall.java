@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
@@ -20,7 +19,6 @@ final class ScriptCall implements AutoCloseable {
     private static final String SERVER = "bootstrap-server";
     private static final String CONTROLLER = "bootstrap-controller";
     private static final String CONFIG = "command-config";
-    private static final int RETRY_MS = 60_000;
 
     private final String script;
     private final OptionSet options;
@@ -164,28 +162,19 @@ final class ScriptCall implements AutoCloseable {
 
     /** Like Kafka's programs, waits for a broker that is still starting. */
     Client connect(ClientSettings settings) {
-        return connect(addresses -> settings.adminClient(addresses, script));
-    }
-
-    /** Health checks must hear at once that there is no broker. */
-    Client connectForHealthCheck(ClientSettings settings) {
-        return connect(settings, 0);
-    }
-
-    Client connect(ClientSettings settings, int connectMs) {
-        return connect(
-                addresses -> new Client(addresses, settings.get("client.id").orElse(script), connectMs, RETRY_MS));
-    }
-
-    private Client connect(Function<List<HostPort>, Client> creator) {
         if (client == null) {
-            client = creator.apply(addresses());
+            client = settings.adminClient(addresses(), script);
             client.onLongWait(streams.err()::println);
             if (hasControllers()) {
                 client.useControllers();
             }
         }
         return client;
+    }
+
+    /** Health checks must hear at once that there is no broker. */
+    Client connectForHealthCheck(ClientSettings settings) {
+        return connect(settings).failAtOnce();
     }
 
     private List<HostPort> addresses() {

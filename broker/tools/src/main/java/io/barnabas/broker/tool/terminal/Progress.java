@@ -12,7 +12,7 @@ public final class Progress {
     private int width;
 
     public Progress(Streams streams) {
-        to = streams.err();
+        to = EscapingStream.unwrap(streams.err());
         watched = streams.progress();
     }
 

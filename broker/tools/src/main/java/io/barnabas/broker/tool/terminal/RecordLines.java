@@ -1,11 +1,10 @@
 package io.barnabas.broker.tool.terminal;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -15,7 +14,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Reads a text in which each line is a record: headers if there are any, the key if there is one, and the value. */
-public final class RecordLines {
+public final class RecordLines implements AutoCloseable {
     /**
      * The format of the lines.
      *
@@ -40,96 +39,124 @@ public final class RecordLines {
     }
 
     /** One line; key, value and the values of headers may be null. */
-    public record Line(ByteBuffer key, ByteBuffer value, List<Header> headers) {}
+    public record Line(long number, ByteBuffer key, ByteBuffer value, List<Header> headers) {}
 
-    private static final int BUFFER_CHARS = 1 << 16;
+    private static final int MAX_QUOTED_BYTES = 200;
+    private static final ByteBuffer BYTE_ORDER_MARK = UTF_8.encode("\uFEFF");
 
-    private final BufferedReader in;
-    private final String keySeparator;
-    private final String headersDelimiter;
+    private final byte[] keySeparator;
+    private final byte[] headersDelimiter;
     private final Pattern headersSeparator;
-    private final String headerKeySeparator;
-    private final String nullMarker;
+    private final byte[] headerKeySeparator;
+    private final byte[] nullMarker;
     private final boolean lenient;
+    private final LineInput input;
+    private boolean skipsByteOrderMark;
     private long number;
 
     public RecordLines(InputStream in, Format format) {
-        this.in = new BufferedReader(new InputStreamReader(in, ISO_8859_1), BUFFER_CHARS);
         keySeparator = bytes(format.keySeparator());
         headersDelimiter = bytes(format.headersDelimiter());
-        headersSeparator = Pattern.compile(bytes(format.headersSeparator()));
+        // ISO 8859-1 has a character for each byte, so every byte stays as it is.
+        headersSeparator = Pattern.compile(new String(bytes(format.headersSeparator()), ISO_8859_1));
         headerKeySeparator = bytes(format.headerKeySeparator());
         nullMarker = bytes(format.nullMarker());
         lenient = format.lenient();
+        input = new LineInput(in);
     }
 
-    /** All text is handled as ISO 8859-1, which has a character for each byte: so every byte stays as it is. */
-    private static String bytes(String text) {
-        return text == null ? null : new String(text.getBytes(UTF_8), ISO_8859_1);
+    private static byte[] bytes(String text) {
+        return text == null ? null : text.getBytes(UTF_8);
     }
 
-    /** Whether the next line can be read without waiting for input. */
-    public boolean ready() throws IOException {
-        return in.ready();
+    /** Leaves out the mark that some editors put at the beginning of a file. */
+    public void skipByteOrderMark() {
+        skipsByteOrderMark = true;
+    }
+
+    /** Waits a while for the next line or the end, and returns whether {@link #next} can be called. */
+    boolean await(int maxWaitMs) throws IOException {
+        return input.await(maxWaitMs);
     }
 
     /**
-     * Reads the next line; null at the end.
+     * Returns the next line; null at the end.
      *
      * @throws IllegalArgumentException with a sentence if a separator is missing
      */
-    public Line next() throws IOException {
-        String line = in.readLine();
+    Line next() {
+        byte[] line = input.take();
         number++;
         if (line == null) {
             return null;
         }
-        int headersEnd = find(headersDelimiter, line, 0, "headers delimiter");
-        int keyFrom = headersEnd < 0 ? 0 : headersEnd + headersDelimiter.length();
+        int from = number == 1 && skipsByteOrderMark && beginsWithMark(line) ? BYTE_ORDER_MARK.remaining() : 0;
+        int headersEnd = find(headersDelimiter, line, from, "headers delimiter");
+        int keyFrom = headersEnd < 0 ? from : headersEnd + headersDelimiter.length;
         int keyEnd = find(keySeparator, line, keyFrom, "key separator");
-        int valueFrom = keyEnd < 0 ? keyFrom : keyEnd + keySeparator.length();
+        int valueFrom = keyEnd < 0 ? keyFrom : keyEnd + keySeparator.length;
         return new Line(
-                keyEnd < 0 ? null : content(line.substring(keyFrom, keyEnd)),
-                content(line.substring(valueFrom)),
-                headersEnd < 0 ? List.of() : headers(line.substring(0, headersEnd)));
+                number,
+                keyEnd < 0 ? null : content(line, keyFrom, keyEnd),
+                content(line, valueFrom, line.length),
+                headersEnd < 0 ? List.of() : headers(content(line, from, headersEnd)));
     }
 
-    private int find(String separator, String line, int from, String name) {
-        int at = separator == null ? -1 : line.indexOf(separator, from);
+    private static boolean beginsWithMark(byte[] line) {
+        return ByteBuffer.wrap(line, 0, Math.min(line.length, BYTE_ORDER_MARK.remaining()))
+                .equals(BYTE_ORDER_MARK);
+    }
+
+    private int find(byte[] separator, byte[] line, int from, String name) {
+        int at = separator == null ? -1 : indexOf(separator, line, from);
         if (separator != null && at < 0 && !lenient) {
-            throw new IllegalArgumentException(
-                    "No " + name + " found on line number " + number + ": '" + text(line) + "'");
+            throw new IllegalArgumentException("No " + name + " found on line number " + number + ": " + quote(line));
         }
         return at;
     }
 
-    private ByteBuffer content(String text) {
-        return text.equals(nullMarker) ? null : ISO_8859_1.encode(text);
+    private static int indexOf(byte[] part, byte[] text, int from) {
+        for (int at = from; at + part.length <= text.length; at++) {
+            if (Arrays.equals(text, at, at + part.length, part, 0, part.length)) {
+                return at;
+            }
+        }
+        return -1;
     }
 
-    private List<Header> headers(String text) {
+    private ByteBuffer content(byte[] text, int from, int to) {
+        boolean isNull = nullMarker != null && Arrays.equals(text, from, to, nullMarker, 0, nullMarker.length);
+        return isNull ? null : ByteBuffer.wrap(text, from, to - from).slice();
+    }
+
+    private List<Header> headers(ByteBuffer text) {
         List<Header> headers = new ArrayList<>();
-        if (text.equals(nullMarker)) {
+        if (text == null) {
             return headers;
         }
-        for (var pair : headersSeparator.split(text)) {
-            int end = pair.indexOf(headerKeySeparator);
+        for (var characters : headersSeparator.split(ISO_8859_1.decode(text), 0)) {
+            byte[] pair = characters.getBytes(ISO_8859_1);
+            int end = indexOf(headerKeySeparator, pair, 0);
             if (end < 0 && !lenient) {
                 throw new IllegalArgumentException(
-                        "No header key separator found in pair '" + text(pair) + "' on line number " + number);
+                        "No header key separator found in pair " + quote(pair) + " on line number " + number);
             }
-            String name = end < 0 ? pair : pair.substring(0, end);
-            if (name.equals(nullMarker)) {
+            var name = end < 0 ? ByteBuffer.wrap(pair) : content(pair, 0, end);
+            if (name == null) {
                 throw new IllegalArgumentException("The name of a header on line number " + number + " is null");
             }
-            headers.add(new Header(
-                    ISO_8859_1.encode(name),
-                    end < 0 ? null : content(pair.substring(end + headerKeySeparator.length()))));
+            headers.add(new Header(name, end < 0 ? null : content(pair, end + headerKeySeparator.length, pair.length)));
         }
         return headers;
     }
 
-    private static String text(String bytes) {
-        return new String(bytes.getBytes(ISO_8859_1), UTF_8);
+    private static String quote(byte[] text) {
+        int shown = Math.min(text.length, MAX_QUOTED_BYTES);
+        return "'" + new String(text, 0, shown, UTF_8) + (shown < text.length ? "'..." : "'");
+    }
+
+    @Override
+    public void close() {
+        input.close();
     }
 }

@@ -1,0 +1,78 @@
+package io.barnabas.broker.client;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.DescribeQuorumRequest;
+import io.barnabas.protocol.message.DescribeQuorumResponse;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/**
+ * Finds out why a request for the controller takes long. A broker holds such a request for half a minute or more while
+ * no controller is active. So after a moment this class sends it a question that an active controller answers at once.
+ */
+final class ControllerProbe implements AutoCloseable {
+    static final String ABSENT = "No controller is active: more than half of the controllers must run.";
+
+    private static final int BEGIN_MS = 2_000;
+    private static final int VERDICT_MS = 8_000;
+    private static final Set<ApiKey> FORWARDED = EnumSet.of(
+            ApiKey.CREATE_TOPICS,
+            ApiKey.DELETE_TOPICS,
+            ApiKey.CREATE_PARTITIONS,
+            ApiKey.ALTER_CONFIGS,
+            ApiKey.INCREMENTAL_ALTER_CONFIGS,
+            ApiKey.ALTER_PARTITION_REASSIGNMENTS,
+            ApiKey.LIST_PARTITION_REASSIGNMENTS,
+            ApiKey.ELECT_LEADERS,
+            ApiKey.UPDATE_FEATURES,
+            ApiKey.UNREGISTER_BROKER,
+            ApiKey.DESCRIBE_QUORUM,
+            ApiKey.ADD_RAFT_VOTER,
+            ApiKey.REMOVE_RAFT_VOTER);
+
+    private final Network network;
+    private final HostPort broker;
+    private final Deadline begin = Deadline.in(BEGIN_MS);
+    private final Deadline verdict = Deadline.in(VERDICT_MS);
+    private boolean isOver;
+    private Connection connection;
+    private Exchange<DescribeQuorumResponse> question;
+
+    ControllerProbe(Network network, HostPort broker, ApiMessage request) {
+        this.network = network;
+        this.broker = broker;
+        isOver = ApiKey.of(request.apiKey()).filter(FORWARDED::contains).isEmpty();
+    }
+
+    /** Goes on asking. Returns true at most once, if the broker answers but reaches no controller. */
+    boolean findsNoController() {
+        if (isOver || !begin.hasPassed()) {
+            return false;
+        }
+        if (question == null) {
+            connection = network.open(broker);
+            var quorum = new DescribeQuorumRequest.TopicData()
+                    .topicName("__cluster_metadata")
+                    .partitions(List.of(new DescribeQuorumRequest.PartitionData()));
+            question = connection.send(new DescribeQuorumRequest().topics(List.of(quorum)), Client.REQUEST_TIMEOUT_MS);
+        }
+        isOver = verdict.hasPassed();
+        return isOver && connection.isReady() && (!question.isDone() || wasNotForwarded());
+    }
+
+    private boolean wasNotForwarded() {
+        return question.failure() == null
+                && Errors.isTemporary(ErrorCode.of(question.response().errorCode()));
+    }
+
+    @Override
+    public void close() {
+        if (connection != null) {
+            connection.close();
+        }
+    }
+}

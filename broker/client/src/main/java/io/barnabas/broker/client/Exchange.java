@@ -1,0 +1,68 @@
+package io.barnabas.broker.client;
+
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/** A request, and what has become of it. It advances while its {@link Network} is polled. */
+final class Exchange<R extends ApiMessage> {
+    /** The time limit of a request to which brokers send no response. It is done when it has been written. */
+    static final int NO_RESPONSE = -1;
+
+    private final ApiMessage request;
+    private final int responseMs;
+    private ApiMessage response;
+    private ApiException failure;
+    private boolean isDone;
+    private boolean wasSent;
+
+    /** @param responseMs how long the broker may be silent before the connection is closed, or {@link #NO_RESPONSE} */
+    Exchange(ApiMessage request, int responseMs) {
+        this.request = request;
+        this.responseMs = responseMs;
+    }
+
+    ApiMessage request() {
+        return request;
+    }
+
+    int responseMs() {
+        return responseMs;
+    }
+
+    boolean isDone() {
+        return isDone;
+    }
+
+    /** Whether the broker may have got the request. */
+    boolean wasSent() {
+        return wasSent;
+    }
+
+    /** Why there is no response; null if there is one, or if it may still come. */
+    ApiException failure() {
+        return failure;
+    }
+
+    /** Returns the response, or throws the failure. */
+    @SuppressWarnings("unchecked")
+    R response() {
+        if (failure != null) {
+            throw failure;
+        }
+        return (R) response;
+    }
+
+    void sent() {
+        wasSent = true;
+    }
+
+    void complete(ApiMessage answer) {
+        response = answer;
+        isDone = true;
+    }
+
+    void fail(ApiException cause) {
+        failure = cause;
+        isDone = true;
+    }
+}

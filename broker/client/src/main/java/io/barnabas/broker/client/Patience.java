@@ -1,0 +1,139 @@
+package io.barnabas.broker.client;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+
+/** Decides how long a client waits and retries, and tells the user about long waits. */
+final class Patience {
+    private static final int PAUSE_MS = 100;
+    /** After this part of the time for a response, the user learns what the program is waiting for. */
+    private static final int QUIET_PART = 8;
+
+    private final Network network;
+    private Client.Limits limits;
+    private Consumer<String> notices = notice -> {};
+    private BooleanSupplier givesUp = () -> false;
+    /** The end of the call that is running; null between calls. */
+    private Deadline end;
+
+    private Connection announced;
+
+    Patience(Network network, Client.Limits limits) {
+        this.network = network;
+        this.limits = limits;
+    }
+
+    Client.Limits limits() {
+        return limits;
+    }
+
+    void limits(Client.Limits newLimits) {
+        limits = newLimits;
+    }
+
+    void onLongWait(Consumer<String> newNotices) {
+        notices = newNotices;
+    }
+
+    void giveUpWhen(BooleanSupplier condition) {
+        givesUp = condition;
+    }
+
+    void tell(String notice) {
+        notices.accept(notice);
+    }
+
+    /** Runs calls with other limits, and without notices. */
+    <T> T quietly(Client.Limits other, Supplier<T> calls) {
+        var usualLimits = limits;
+        var usualNotices = notices;
+        limits = other;
+        notices = notice -> {};
+        try {
+            return calls.get();
+        } finally {
+            limits = usualLimits;
+            notices = usualNotices;
+        }
+    }
+
+    /**
+     * Makes attempts until one succeeds or the time is over. Calls inside an attempt are not repeated by themselves, so
+     * that their times do not add up.
+     *
+     * @param repeats whether a result is worth another attempt; the last one is returned in any case
+     * @param survives whether an error is worth another attempt
+     */
+    <T> T retrying(Supplier<T> attempt, Predicate<T> repeats, Predicate<ErrorCode> survives) {
+        if (end != null) {
+            return attempt.get();
+        }
+        end = Deadline.in(limits.callMs());
+        try {
+            return attempts(attempt, repeats, survives);
+        } finally {
+            end = null;
+        }
+    }
+
+    private <T> T attempts(Supplier<T> attempt, Predicate<T> repeats, Predicate<ErrorCode> survives) {
+        var retries = Deadline.in(limits.retryMs());
+        var connects = Deadline.in(limits.connectMs());
+        boolean hasTold = false;
+        while (true) {
+            try {
+                T result = attempt.get();
+                if (!repeats.test(result) || !pause(retries)) {
+                    return result;
+                }
+            } catch (ApiException e) {
+                boolean isAlone = e.error() == ErrorCode.BROKER_NOT_AVAILABLE;
+                if (!survives.test(e.error()) || !pause(isAlone ? connects : retries)) {
+                    throw e;
+                }
+                if (!hasTold && (isAlone || e.error() == ErrorCode.NOT_CONTROLLER)) {
+                    hasTold = true;
+                    int seconds = (isAlone ? limits.connectMs() : limits.retryMs()) / 1_000;
+                    tell(e.getMessage() + " Trying again for " + seconds + " s ...");
+                }
+            }
+        }
+    }
+
+    /** Waits a moment before the next attempt, and returns whether there is time for it. */
+    boolean pause(Deadline retries) {
+        var pause = Deadline.in(PAUSE_MS);
+        if (retries.hasPassed()) {
+            return false;
+        }
+        while (!pause.hasPassed() && !isOver()) {
+            network.poll(pause.leftMs(PAUSE_MS));
+        }
+        return !isOver();
+    }
+
+    /** Begins a wait. Each test of the result waits a moment for a connection, and is false if the time is over. */
+    Predicate<Connection> waiting() {
+        var quiet = Deadline.in(limits.responseMs() / QUIET_PART);
+        return connection -> {
+            if (isOver()) {
+                return false;
+            }
+            if (quiet.hasPassed() && !connection.equals(announced)) {
+                announced = connection;
+                tell("Waiting for " + connection.address() + " to answer ...");
+            }
+            network.poll(Network.TICK_MS);
+            return true;
+        };
+    }
+
+    private boolean isOver() {
+        return (end != null && end.hasPassed()) || givesUp.getAsBoolean();
+    }
+}

@@ -1,0 +1,65 @@
+package io.barnabas.broker.tool.terminal;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
+
+import io.barnabas.broker.client.TopicWriter;
+import io.barnabas.protocol.ApiException;
+
+/** Feeds lines to a writer, and keeps the writer working while no input arrives. */
+public final class LineFeed {
+    private static final int BUSY_WAIT_MS = 5;
+    private static final int IDLE_WAIT_MS = 100;
+
+    private LineFeed() {}
+
+    /**
+     * Copies lines until the input ends or the user presses Ctrl-C. The lines that were read are written in any case,
+     * also those before an invalid one.
+     *
+     * @param goesOn runs before each line, and returns false to end
+     * @throws IllegalArgumentException with a sentence if a line is invalid
+     */
+    public static void copy(RecordLines lines, TopicWriter writer, BooleanSupplier goesOn) throws IOException {
+        try (var interruption = new Interruption()) {
+            try (lines) {
+                while (goesOn.getAsBoolean() && await(lines, writer, interruption)) {
+                    var line = lines.next();
+                    if (line == null) {
+                        return;
+                    }
+                    writer.add(line.number(), line.key(), line.value(), line.headers());
+                }
+            } finally {
+                writer.flush();
+            }
+        }
+    }
+
+    private static boolean await(RecordLines lines, TopicWriter writer, Interruption interruption) throws IOException {
+        while (!interruption.requested()) {
+            if (lines.await(writer.isBusy() ? 0 : IDLE_WAIT_MS)) {
+                return true;
+            }
+            if (writer.isBusy()) {
+                writer.work(BUSY_WAIT_MS);
+            }
+        }
+        return false;
+    }
+
+    /** Names lost lines by their numbers: "Lines 3-5, 8 failed. The partition has no leader." */
+    public static String describeLoss(List<Long> numbers, ApiException cause) {
+        var runs = new StringJoiner(", ", numbers.size() == 1 ? "Line " : "Lines ", " failed. ");
+        int first = 0;
+        for (int next = 1; next <= numbers.size(); next++) {
+            if (next == numbers.size() || numbers.get(next) != numbers.get(next - 1) + 1) {
+                runs.add(numbers.get(first) + (next - 1 > first ? "-" + numbers.get(next - 1) : ""));
+                first = next;
+            }
+        }
+        return runs + cause.getMessage();
+    }
+}
