@@ -122,7 +122,7 @@ final class ClassicMembership implements Membership {
         subscribed = topics;
         sharedOut = Map.of();
         byte[] subscription = ConsumerProtocol.subscription(topics);
-        JoinGroupResponse joined = askInRebalance(new JoinGroupRequest()
+        var joined = (JoinGroupResponse) askInRebalance(new JoinGroupRequest()
                 .groupId(settings.group())
                 .sessionTimeoutMs(settings.classic().sessionMs())
                 .rebalanceTimeoutMs(settings.rebalanceMs())
@@ -145,7 +145,7 @@ final class ClassicMembership implements Membership {
     }
 
     private void sync(JoinGroupResponse joined) {
-        SyncGroupResponse synced = askInRebalance(new SyncGroupRequest()
+        var synced = (SyncGroupResponse) askInRebalance(new SyncGroupRequest()
                 .groupId(settings.group())
                 .generationId(generation)
                 .memberId(memberId)
@@ -161,7 +161,7 @@ final class ClassicMembership implements Membership {
     }
 
     /** The coordinator answers only when the slowest member is there. */
-    private <R extends ApiMessage> R askInRebalance(ApiMessage request) {
+    private ApiMessage askInRebalance(ApiMessage request) {
         client.coordinator(settings.group());
         int waitMs = (int) Math.min(Integer.MAX_VALUE, (long) settings.rebalanceMs() + Client.RESPONSE_MARGIN_MS);
         return client.patience()
