@@ -44,7 +44,9 @@ public record RebalanceEntry(
                 .membersBefore(membersBefore)
                 .members(members)
                 .cause(cause.text())
-                .detail(detail);
+                .detail(detail)
+                .furtherCauses(furtherCauses)
+                .protocol(protocol);
     }
 
     /** How it ended. */

@@ -110,17 +110,10 @@ public final class GroupPages implements AdminEndpoint.Pages {
         var entries = groups.rebalances().of(id);
         return entries.isEmpty()
                 ? new Answer(404, RebalanceTables.noneSeen("This broker", id))
-                : new Answer(200, RebalanceTables.ofOneGroup(reports(id, entries), i -> entries.get(i)
-                        .protocol()));
+                : new Answer(200, RebalanceTables.ofOneGroup(reports(id, entries)));
     }
 
     private static List<GroupRebalance> reports(String groupId, List<RebalanceEntry> entries) {
-        return entries.stream()
-                .map(entry -> entry.report(groupId).cause(cause(entry)))
-                .toList();
-    }
-
-    private static String cause(RebalanceEntry entry) {
-        return entry.cause().text() + (entry.furtherCauses() == 0 ? "" : " (+" + entry.furtherCauses() + ")");
+        return entries.stream().map(entry -> entry.report(groupId)).toList();
     }
 }

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 import io.barnabas.broker.text.Table;
@@ -47,7 +46,7 @@ public final class RebalanceTables {
                     entries.size(),
                     last == null ? null : Instant.ofEpochMilli(last.beganMs()),
                     last == null ? null : duration(last),
-                    last == null ? null : last.cause());
+                    last == null ? null : cause(last));
         }
         var text = String.join("\n", table.lines());
         int leftOff = ids.size() - limit;
@@ -57,23 +56,18 @@ public final class RebalanceTables {
                         + HIGHEST_LIMIT + ".";
     }
 
-    /**
-     * A row for each rebalance of a group.
-     *
-     * @param protocols gives the protocol for a position in the list; null if it is unknown
-     */
-    public static String ofOneGroup(List<GroupRebalance> rebalances, IntFunction<String> protocols) {
+    /** A row for each rebalance of a group. */
+    public static String ofOneGroup(List<GroupRebalance> rebalances) {
         var table = new Table("began", "durationMs", "outcome", "protocol", "generation", "members", "cause", "detail");
-        for (int i = 0; i < rebalances.size(); i++) {
-            var entry = rebalances.get(i);
+        for (var entry : rebalances) {
             table.row(
                     Instant.ofEpochMilli(entry.beganMs()),
                     duration(entry),
                     entry.outcome(),
-                    protocols.apply(i),
+                    entry.protocol().isEmpty() ? null : entry.protocol(),
                     entry.generation(),
                     entry.membersBefore() + "->" + entry.members(),
-                    entry.cause(),
+                    cause(entry),
                     entry.detail());
         }
         return String.join("\n", table.lines());
@@ -86,6 +80,10 @@ public final class RebalanceTables {
 
     private static String shortened(String groupId) {
         return groupId.length() <= MAX_ID_CHARS ? groupId : groupId.substring(0, MAX_ID_CHARS - CUT.length()) + CUT;
+    }
+
+    private static String cause(GroupRebalance entry) {
+        return entry.cause() + (entry.furtherCauses() == 0 ? "" : " (+" + entry.furtherCauses() + ")");
     }
 
     /** Null while the rebalance is under way. */

@@ -78,7 +78,6 @@ final class ClusterRebalances {
         if (rebalances.isEmpty()) {
             throw new ApiException(ErrorCode.GROUP_ID_NOT_FOUND, RebalanceTables.noneSeen("The cluster", id));
         }
-        return RebalanceTables.ofOneGroup(
-                rebalances, position -> listed.containsKey(id) ? listed.get(id).groupType() : null);
+        return RebalanceTables.ofOneGroup(rebalances);
     }
 }
