@@ -1,8 +1,8 @@
 package io.barnabas.storage.log;
 
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.function.Supplier;
 
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;

@@ -1,8 +1,8 @@
 package io.barnabas.protocol.record;
 
-import java.nio.charset.StandardCharsets;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 import com.sun.management.ThreadMXBean;
@@ -58,8 +58,14 @@ class DecompressionMemoryTest {
             try (var first = batch(codec, 100, 'a').cursor();
                     var second = batch(codec, 100, 'b').cursor()) {
                 while (first.advance() && second.advance()) {
-                    assertEquals(ByteBuffer.wrap("a".repeat(100).getBytes(StandardCharsets.UTF_8)), first.value(), codec.name());
-                    assertEquals(ByteBuffer.wrap("b".repeat(100).getBytes(StandardCharsets.UTF_8)), second.value(), codec.name());
+                    assertEquals(
+                            ByteBuffer.wrap("a".repeat(100).getBytes(StandardCharsets.UTF_8)),
+                            first.value(),
+                            codec.name());
+                    assertEquals(
+                            ByteBuffer.wrap("b".repeat(100).getBytes(StandardCharsets.UTF_8)),
+                            second.value(),
+                            codec.name());
                 }
                 assertFalse(second.advance());
             }
