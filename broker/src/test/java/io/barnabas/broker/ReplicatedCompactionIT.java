@@ -100,6 +100,7 @@ class ReplicatedCompactionIT {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The end of the transaction reports a failure.
     private void commit(String key, String value) {
         producer.beginTransaction();
         producer.send(new ProducerRecord<>("t", key, value));

@@ -22,6 +22,7 @@ class TransactionTimeoutLogIT {
     Path logDir;
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The test reads the outcome from the log.
     void aTransactionThatTimesOutIsLogged() throws Exception {
         try (var log = CapturedLog.of("io.barnabas.broker.transactions");
                 var broker = TestBroker.start(

@@ -140,7 +140,7 @@ public final class DataOwner {
                 @Override
                 public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) throws IOException {
                     if (!Files.getOwner(path, NOFOLLOW_LINKS).equals(owner.owner())
-                            && (attributes.isDirectory() || attributes.isRegularFile() && hasOneName(path))) {
+                            && (attributes.isDirectory() || (attributes.isRegularFile() && hasOneName(path)))) {
                         found.add(path);
                     }
                     return FileVisitResult.CONTINUE;

@@ -41,6 +41,7 @@ public final class PositionWriter implements AutoCloseable {
         writeSoon();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Each new position is a new object.
     private void writeSoon() {
         if (isWriting.compareAndSet(false, true)) {
             diskThreads.execute(() -> {
@@ -54,6 +55,7 @@ public final class PositionWriter implements AutoCloseable {
     }
 
     /** Returns false after {@link #close}. */
+    @SuppressWarnings("ReferenceEquality") // Each new position is a new object.
     private synchronized boolean write() {
         var position = newest;
         if (!closed && position != written) {

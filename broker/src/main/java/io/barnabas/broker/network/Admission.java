@@ -103,6 +103,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
         return excess == null;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the close.
     private void refuse() {
         if (excess != null && context.channel().isOpen()) {
             closings.closing(context.channel().remoteAddress(), excess);

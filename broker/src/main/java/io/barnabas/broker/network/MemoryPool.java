@@ -71,6 +71,7 @@ final class MemoryPool {
         change(() -> waiters.remove(waiter));
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Changes run under the lock.
     void give(long bytes) {
         change(() -> usedBytes -= bytes);
     }

@@ -17,7 +17,7 @@ final class MessageMemory {
         this.mostBytes = mostBytes;
     }
 
-    /** @return false if there is not enough memory; then nothing is reserved */
+    /** Reserves memory. Returns false if there is not enough memory; then nothing is reserved */
     boolean take(long messageBytes) {
         if (bytes.addAndGet(messageBytes) > mostBytes(messageBytes)) {
             bytes.addAndGet(-messageBytes);

@@ -102,6 +102,7 @@ class ConnectionLimitsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @SuppressWarnings("FutureReturnValueIgnored") // The test waits for the effect of the close.
     void nodesHaveLimitedDescriptorsOfTheirOwn(boolean isOnlyListener) {
         limits.interBrokerListener("INTERNAL", isOnlyListener);
         limits.connectionsByDescriptors(1);

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 
 /** An idempotent and a transactional producer, each with a consumer group, for tests that disturb a cluster in their own way. */
 public final class Traffic implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int STEPS = 5;
 
     private final List<Workload> workloads;

@@ -32,7 +32,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Runs a broker of a build with some clients, and finds its config keys, routes, JSON fields and metrics. */
 final class BrokerNames implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String TOPIC = "orders";
     private static final List<String> GROUPS = List.of("classic", "consumer");
 
@@ -129,7 +129,7 @@ final class BrokerNames implements AutoCloseable {
             if (response.statusCode() == 200) {
                 names.add("route " + route);
                 if (route.startsWith("/api/")) {
-                    findFields("json " + route.split("\\?")[0] + " ", JSON.readTree(response.body()), names);
+                    findFields("json " + route.split("\\?", 0)[0] + " ", JSON.readTree(response.body()), names);
                 }
             }
         }
@@ -175,7 +175,7 @@ final class BrokerNames implements AutoCloseable {
                 .map(label -> label.group(1))
                 .sorted()
                 .collect(Collectors.joining(","));
-        return sample.split("[{ ]")[0] + (labels.isEmpty() ? "" : "{" + labels + "}");
+        return sample.split("[{ ]", 0)[0] + (labels.isEmpty() ? "" : "{" + labels + "}");
     }
 
     private HttpResponse<String> get(String route) throws IOException, InterruptedException {

@@ -28,7 +28,7 @@ final class Contents {
     /** Topics whose names begin like this are compacted. Only the last record of each key counts. */
     static final String COMPACTED = "compacted";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int SHOWN = 10;
 
     private Contents() {}

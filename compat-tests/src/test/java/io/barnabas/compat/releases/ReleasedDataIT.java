@@ -46,7 +46,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("slow")
 @Timeout(value = 1_800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReleasedDataIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     private static final int RECORDS = 200;
     private static final int KEYS = 20;
@@ -192,9 +192,12 @@ class ReleasedDataIT {
                 Map.of("cleanup.policy", "compact", "segment.ms", "50000", "min.cleanable.dirty.ratio", "0"));
         var producer = producer(Map.of("compression.type", "lz4", "batch.size", 500));
         long longAgo = System.currentTimeMillis() - RECORDS * 1_000L - 1;
-        producer.send(new ProducerRecord<>(COMPACTED.topic(), 0, longAgo, "deleted", "for a while"));
-        producer.send(new ProducerRecord<>(COMPACTED.topic(), 0, longAgo, "deleted", (String) null));
-        producer.send(new ProducerRecord<>(COMPACTED.topic(), 0, longAgo, "old", "for ever"));
+        producer.send(new ProducerRecord<>(COMPACTED.topic(), 0, longAgo, "deleted", "for a while"))
+                .get();
+        producer.send(new ProducerRecord<>(COMPACTED.topic(), 0, longAgo, "deleted", (String) null))
+                .get();
+        producer.send(new ProducerRecord<>(COMPACTED.topic(), 0, longAgo, "old", "for ever"))
+                .get();
         write(producer, COMPACTED.topic(), 0, "compacted", RECORDS);
         try (var consumer = Contents.consumer(node.bootstrapServers(), Map.of())) {
             consumer.assign(List.of(COMPACTED));
@@ -292,7 +295,7 @@ class ReleasedDataIT {
     private Set<String> committedTransactions() throws Exception {
         return Set.copyOf(Contents.records(admin, node.bootstrapServers()).entrySet().stream()
                 .filter(fact -> fact.getKey().startsWith("read_committed " + TRANSACTIONS))
-                .map(fact -> fact.getValue().split("[= ]")[1])
+                .map(fact -> fact.getValue().split("[= ]", 0)[1])
                 .toList());
     }
 

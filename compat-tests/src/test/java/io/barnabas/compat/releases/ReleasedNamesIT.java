@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import io.barnabas.compat.programs.InThisJvm;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +54,9 @@ class ReleasedNamesIT {
     @ParameterizedTest
     @EnumSource
     void listsAreThoseOfTheReleases(Released release) throws Exception {
-        var earlier = listed(List.of(Released.values()).subList(0, release.ordinal()));
+        var earlier = listed(Stream.of(Released.values())
+                .takeWhile(other -> other != release)
+                .toList());
         var added = without(names(release.build(), release.hasTransactions(), Set.of(), Set.of()), earlier);
         if (Boolean.getBoolean("releases.write")) {
             Files.write(list(release), added);

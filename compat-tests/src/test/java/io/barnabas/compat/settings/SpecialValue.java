@@ -20,8 +20,8 @@ record SpecialValue(String scope, ConfigDefinition key, String column, String te
     static List<SpecialValue> all() {
         var all = new ArrayList<SpecialValue>();
         try (var in = SpecialValue.class.getResourceAsStream("/special-values.txt")) {
-            for (var line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
-                var cells = line.split(" +");
+            for (var line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n", 0)) {
+                var cells = line.split(" +", 0);
                 for (int i = 0; i < COLUMNS.size() && !line.startsWith("#"); i++) {
                     var key = table(cells[0]).get(cells[1]);
                     all.add(new SpecialValue(cells[0], key, COLUMNS.get(i), text(key, COLUMNS.get(i)), cells[2 + i]));
@@ -52,7 +52,7 @@ record SpecialValue(String scope, ConfigDefinition key, String column, String te
     }
 
     private static String largest(ConfigDefinition key) {
-        var range = key.constraintText().split(":");
+        var range = key.constraintText().split(":", 0);
         if (range[0].equals("range") && range.length == 3) {
             return range[2];
         }

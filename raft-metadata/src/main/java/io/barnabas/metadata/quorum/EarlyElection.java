@@ -42,7 +42,7 @@ final class EarlyElection {
     void start(int endedNodeId, RaftMessageServer server) {
         var now = state.get();
         List<Integer> voters = now.voters();
-        if (now.leaderId() != endedNodeId && now.leaderId() != NodeNames.NOBODY || !voters.contains(nodeId)) {
+        if ((now.leaderId() != endedNodeId && now.leaderId() != NodeNames.NOBODY) || !voters.contains(nodeId)) {
             return;
         }
         var missing = new AtomicInteger(voters.size() / 2);
@@ -113,6 +113,6 @@ final class EarlyElection {
         long last = lastIndex(now);
         long lastTerm = log.termOf(last);
         return request.getLastLogTerm() > lastTerm
-                || request.getLastLogTerm() == lastTerm && request.getLastLogIndex() >= last;
+                || (request.getLastLogTerm() == lastTerm && request.getLastLogIndex() >= last);
     }
 }

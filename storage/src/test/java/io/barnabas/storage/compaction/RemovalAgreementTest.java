@@ -2,6 +2,7 @@ package io.barnabas.storage.compaction;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -58,7 +59,10 @@ class RemovalAgreementTest {
     }
 
     private SimpleRecord record(String key, String value) {
-        return new SimpleRecord(clock.get(), key.getBytes(), value == null ? null : value.getBytes());
+        return new SimpleRecord(
+                clock.get(),
+                key.getBytes(StandardCharsets.UTF_8),
+                value == null ? null : value.getBytes(StandardCharsets.UTF_8));
     }
 
     private long append(ByteBuffer batch) throws IOException {

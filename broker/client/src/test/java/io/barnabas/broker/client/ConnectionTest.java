@@ -34,6 +34,7 @@ class ConnectionTest {
     private final List<Request> requests = new CopyOnWriteArrayList<>();
 
     @Test
+    @SuppressWarnings("AddressSelection") // The tests need exactly these addresses.
     void aToolTriesAllAddressesOfAName() throws Exception {
         var second = InetAddress.getByName("127.0.0.1");
         var all = List.of(InetAddress.getByName("127.0.0.2"), second);
@@ -103,6 +104,7 @@ class ConnectionTest {
                 .array();
     }
 
+    @SuppressWarnings("AddressSelection") // The tests need exactly these addresses.
     private void talk(Function<Request, byte[]> broker, Consumer<Client> test) throws Exception {
         try (var server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             var served = CompletableFuture.runAsync(() -> serve(server, broker), task -> new Thread(task).start());

@@ -78,6 +78,7 @@ public final class FirstQuorum implements RaftTransport {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The round ends with any outcome.
     private synchronized void ask() {
         if (state != State.ASKING) {
             return;

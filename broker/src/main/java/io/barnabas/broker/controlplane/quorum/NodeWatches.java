@@ -61,6 +61,7 @@ public final class NodeWatches implements AutoCloseable {
     }
 
     /** Watches the other voters from now on, at the addresses that they have at each moment. */
+    @SuppressWarnings("ReferenceEquality") // An image keeps the same object until it changes.
     public void follow(Supplier<? extends Map<Integer, HostPort>> voters) {
         Runnable update = () -> controllers.follow(voters.get());
         node.onLead(update);

@@ -37,6 +37,7 @@ final class Dialer {
     private static final int LAST_GREETING_MS = 10_000;
 
     /** @param versions see {@link Greeting#versions} */
+    @SuppressWarnings("ArrayRecordComponent") // Nobody compares or changes the versions.
     record Connected(Channel channel, short[] versions) {}
 
     /**
@@ -137,6 +138,7 @@ final class Dialer {
         tryNext();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles failures, and nothing waits for a close.
     private void await(Greeting first, Channel channel) {
         mayListen = true;
         int timeoutMs = untried.isEmpty() ? LAST_GREETING_MS : CONNECT_TIMEOUT_MS;

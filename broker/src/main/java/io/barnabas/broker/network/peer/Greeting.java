@@ -177,6 +177,7 @@ final class Greeting extends ChannelInboundHandlerAdapter {
     }
 
     /** Closes the connection, unless the right node has answered. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the close.
     void fail(String why) {
         if (versions.completeExceptionally(new IOException(why)) && context != null) {
             context.close();

@@ -118,6 +118,7 @@ class FastFailoverIT {
         assertFalse(heartbeat.isFenced());
     }
 
+    @SuppressWarnings("TypeParameterUnusedInFormals") // The caller knows the response of its request.
     private <R extends ApiMessage> R call(ApiMessage request) throws Exception {
         CompletionStage<R> sent = toController.send(1, Lane.CONTROL, request, LONG_MS);
         return sent.toCompletableFuture().get();

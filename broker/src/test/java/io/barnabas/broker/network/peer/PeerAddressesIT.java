@@ -120,7 +120,7 @@ class PeerAddressesIT {
         if (!names.containsKey(host)) {
             throw new UnknownHostException(host);
         }
-        var texts = names.get(host).join().split(" ");
+        var texts = names.get(host).join().split(" ", 0);
         var addresses = new InetAddress[texts.length];
         for (int i = 0; i < texts.length; i++) {
             addresses[i] = InetAddress.getByName(texts[i]);
@@ -182,6 +182,7 @@ class PeerAddressesIT {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // Only the connection matters.
     void slowNamesDelayNoOtherName() throws Exception {
         connectTo("PLAINTEXT");
         var slow = new CompletableFuture<String>();

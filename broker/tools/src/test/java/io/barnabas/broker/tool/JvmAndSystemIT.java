@@ -124,6 +124,7 @@ class JvmAndSystemIT {
 
     /** The C library translates only on machines that have this locale. */
     @Test
+    @SuppressWarnings("AddressSelection") // The broker listens on exactly this address.
     void errorsOfTheSystemAreRecognisedInAnyLanguage() throws Exception {
         try (var taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             var german = Map.of("LC_ALL", "de_DE.UTF-8", "LANGUAGE", "de");

@@ -39,7 +39,9 @@ record LocalCluster(Path home) {
     }
 
     private String configuration(int id, int nodes, String voters, NodePorts ports) {
-        var text = """
+        return String.format(
+                Locale.ROOT,
+                """
                 # Node %1$d of a cluster on one machine, made by "barnabas cluster start". You may change it and start the node again.
                 process.roles=broker,controller
                 node.id=%1$d
@@ -59,10 +61,7 @@ record LocalCluster(Path home) {
                 transaction.state.log.num.partitions=3
                 # The first consumer of a group gets its partitions at once.
                 group.initial.rebalance.delay.ms=0
-                """;
-        return String.format(
-                Locale.ROOT,
-                text,
+                """,
                 id,
                 Math.min(nodes, 3),
                 voters,

@@ -46,6 +46,7 @@ record NodePorts(int clients, int controller, int page) {
                 .toList();
     }
 
+    @SuppressWarnings("AddressSelection") // The nodes listen on exactly this address.
     static boolean isFree(int port) {
         try (var socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress("127.0.0.1", port));
