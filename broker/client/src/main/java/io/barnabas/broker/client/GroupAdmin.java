@@ -1,6 +1,5 @@
 package io.barnabas.broker.client;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -13,7 +12,6 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ConsumerGroupDescribeRequest;
 import io.barnabas.protocol.message.ConsumerGroupDescribeResponse;
-import io.barnabas.protocol.message.ConsumerProtocolAssignment;
 import io.barnabas.protocol.message.DeleteGroupsRequest;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.DescribeGroupsRequest;
@@ -23,7 +21,6 @@ import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 import io.barnabas.protocol.message.OffsetDeleteRequest;
 import io.barnabas.protocol.message.OffsetDeleteResponse;
-import io.barnabas.protocol.wire.WireReader;
 
 /** Lists, describes and deletes consumer groups. All methods throw ApiException with the broker's error message. */
 public final class GroupAdmin {
@@ -128,23 +125,10 @@ public final class GroupAdmin {
                                 member.clientId(),
                                 member.clientHost(),
                                 null,
-                                partitions(member.memberAssignment()),
+                                ConsumerProtocol.partitions(member.memberAssignment()),
                                 List.of(),
                                 null))
                         .toList());
-    }
-
-    /** Decodes what the leader of a classic group assigned to a member: a version, then the message. */
-    private static List<TopicPartition> partitions(byte[] assignment) {
-        if (assignment.length < Short.BYTES) {
-            return List.of();
-        }
-        var buffer = ByteBuffer.wrap(assignment);
-        short version = (short) Math.min(buffer.getShort(), new ConsumerProtocolAssignment().highestVersion());
-        return ConsumerProtocolAssignment.read(new WireReader(buffer.slice()), version).assignedPartitions().stream()
-                .flatMap(topic ->
-                        topic.partitions().stream().map(partition -> new TopicPartition(topic.topic(), partition)))
-                .toList();
     }
 
     /** Deletes a group with its offsets. */

@@ -1,28 +1,19 @@
 package io.barnabas.broker.tool.command;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.tool.script.Scripts;
-import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.broker.tool.command.Running.Answer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,8 +23,6 @@ class RecordCommandsIT {
     static Path dir;
 
     private static TestBroker broker;
-
-    private record Answer(int code, String out, String err) {}
 
     @BeforeAll
     static void start() throws Exception {
@@ -46,21 +35,7 @@ class RecordCommandsIT {
     }
 
     private static Answer run(String input, String command) {
-        return run(input, command, new ByteArrayOutputStream());
-    }
-
-    private static Answer run(String input, String command, ByteArrayOutputStream out) {
-        var err = new ByteArrayOutputStream();
-        var words = List.of((command + " --bootstrap-server " + broker.bootstrapServers()).split(" ", -1));
-        var streams = new Streams(
-                new ByteArrayInputStream(input.getBytes(UTF_8)),
-                new PrintStream(out, false, UTF_8),
-                new PrintStream(err, true, UTF_8),
-                false);
-        int code = command.startsWith("kafka-")
-                ? Scripts.run(words.get(0), words.subList(1, words.size()), streams)
-                : Commands.run(words, streams);
-        return new Answer(code, out.toString(UTF_8), err.toString(UTF_8));
+        return new Running(broker.bootstrapServers(), input, command).answer();
     }
 
     @Test
@@ -123,14 +98,13 @@ class RecordCommandsIT {
     @Test
     void aTopicThatIsCreatedAgainIsReadFromItsFirstRecord() {
         run("old\n", "produce again");
-        var out = new ByteArrayOutputStream();
         String read = "kafka-console-consumer --topic again --from-beginning --max-messages 3 --timeout-ms 60000";
-        var reader = CompletableFuture.supplyAsync(() -> run("", read, out), task -> new Thread(task).start());
-        await().atMost(Duration.ofSeconds(60)).until(() -> out.size() > 0);
+        var reader = new Running(broker.bootstrapServers(), "", read);
+        reader.awaitOutput("old");
 
         assertEquals(0, run("", "kafka-topics --delete --topic again").code());
         assertEquals(0, run("new 1\nnew 2\n", "produce again").code());
 
-        assertEquals("old\nnew 1\nnew 2\n", reader.join().out());
+        assertEquals("old\nnew 1\nnew 2\n", reader.answer().out());
     }
 }
