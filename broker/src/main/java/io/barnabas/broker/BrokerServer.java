@@ -215,9 +215,9 @@ public final class BrokerServer implements AutoCloseable {
         transactions.serve();
     }
 
-    /** The replicas of this broker. Precondition: {@link #join} was called. */
+    /** The replicas of this broker; null until {@link #join} has created them. */
     public Partitions partitions() {
-        return replicas.partitions();
+        return replicas == null ? null : replicas.partitions();
     }
 
     /** The metadata that this broker shows to clients. Precondition: {@link #join} was called. */
