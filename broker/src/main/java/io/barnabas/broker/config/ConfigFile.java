@@ -1,6 +1,7 @@
 package io.barnabas.broker.config;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -8,11 +9,18 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 import io.barnabas.storage.file.FileFailure;
 
 /** Reads a server.properties as Kafka does, without checking its keys and values. */
 public final class ConfigFile {
+    /** The byte order mark of UTF-8, read as ISO 8859-1. */
+    private static final String MARK = "\u00ef\u00bb\u00bf";
+
+    private static final Pattern DIRECTORY_KEY =
+            Pattern.compile(MARK + "\\h*(log\\.dirs?|metadata\\.log\\.dir)[\\s=:]");
+
     private ConfigFile() {}
 
     /**
@@ -22,8 +30,8 @@ public final class ConfigFile {
      */
     public static Map<String, String> read(Path file) {
         var properties = new Properties();
-        try (var in = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-            properties.load(in);
+        try {
+            properties.load(new StringReader(withoutMark(Files.readString(file, StandardCharsets.ISO_8859_1), file)));
         } catch (NoSuchFileException e) {
             throw new ConfigException("The configuration file " + file + " does not exist.");
         } catch (IOException e) {
@@ -35,5 +43,16 @@ public final class ConfigFile {
         var values = new HashMap<String, String>();
         properties.stringPropertyNames().forEach(name -> values.put(name, properties.getProperty(name)));
         return values;
+    }
+
+    /** Kafka and earlier releases ignore the key behind the mark, so their data is not where such a key says. */
+    private static String withoutMark(String text, Path file) {
+        var key = DIRECTORY_KEY.matcher(text);
+        if (key.lookingAt()) {
+            throw new ConfigException(
+                    "The configuration file " + file + " has a byte order mark in front of " + key.group(1)
+                            + ", so brokers have ignored this line until now. Check where your data is, and remove the mark or the line.");
+        }
+        return text.startsWith(MARK) ? text.substring(MARK.length()) : text;
     }
 }

@@ -23,6 +23,9 @@ public final class TopicWriter {
     /** Whatever the settings allow, waiting records leave most of the heap free. */
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
+    /** What a request needs beside its batch, with the longest name of a topic. */
+    private static final int REQUEST_BYTES = 512;
+
     /** Learns of records that were given up. */
     @FunctionalInterface
     public interface Losses {
@@ -36,6 +39,7 @@ public final class TopicWriter {
     private final Losses losses;
     private final Leaders leaders;
     private final BatchSender sender;
+    private final RequestLimit brokerLimit;
     private final Map<Integer, PartitionQueue> queues = new HashMap<>();
     private long bufferedBytes;
     private long bytesSinceWork;
@@ -48,6 +52,7 @@ public final class TopicWriter {
         this.topic = topic;
         this.settings = settings;
         this.losses = losses;
+        brokerLimit = new RequestLimit(client);
         leaders = new Leaders(client, topics);
         leaders.allowCreation();
         leaders.watch(topic);
@@ -125,6 +130,13 @@ public final class TopicWriter {
                                     ? "max.request.size is " + sizes.requestBytes()
                                     : "buffer.memory is " + sizes.bufferBytes())
                             + ".");
+        }
+        // A broker closes the connection for a larger request, and the retries would hold up the records behind it.
+        if (sizeBytes > sizes.batchBytes() && sizeBytes + REQUEST_BYTES > brokerLimit.bytes()) {
+            throw new Refusal(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "The record takes " + sizeBytes + " bytes, and the broker's " + RequestLimit.KEY + " is "
+                            + brokerLimit.bytes() + ".");
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.broker.tool.process.NodeSettings;
 import io.barnabas.protocol.Uuid;
 
@@ -96,6 +97,27 @@ record LocalCluster(Path home) {
 
     Path logs(int id) {
         return home.resolve("node-" + id + "-logs");
+    }
+
+    /** The file of a node names its directory in full, so a copy of a cluster would change the data of the original. */
+    void needOwnData(int id) {
+        var own = directory(id);
+        for (var named : settings(id).directoriesFrom(home)) {
+            boolean isOfOtherPlace = named.endsWith(own.getFileName())
+                    && (Files.notExists(named) || Files.exists(named.resolveSibling(file(id).getFileName())));
+            if (isOfOtherPlace && Files.isDirectory(own) && !isSame(named, own)) {
+                throw new Refusal("The cluster was copied or moved: " + file(id) + " still has log.dirs=" + named
+                        + ". Change this to " + own + ", and do the same for the other nodes.");
+            }
+        }
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException missing) {
+            return false;
+        }
     }
 
     NodeSettings settings(int id) {

@@ -58,13 +58,14 @@ final class NodeProcesses {
 
     void needOneRunning() {
         if (running.isEmpty()) {
-            throw new Refusal("No node of the cluster in " + cluster.home()
-                    + " is running. \"barnabas cluster start\" starts all nodes.");
+            throw new Refusal("No node of the cluster in " + cluster.home() + " is running. "
+                    + startCommand(Optional.empty()) + " starts all nodes.");
         }
     }
 
     /** Starts all at the same time, because a node is ready only when more than half run. Returns the exit code. */
     int start(Optional<Integer> node) throws IOException, InterruptedException {
+        node.map(List::of).orElseGet(cluster::nodes).forEach(cluster::needOwnData);
         var starting = new TreeMap<Integer, Daemon>();
         for (int id : node.map(List::of).orElseGet(cluster::nodes)) {
             if (running.containsKey(id)) {
@@ -122,13 +123,20 @@ final class NodeProcesses {
         end("TERM", node);
         call.out()
                 .println("Stopped " + node.map(id -> "node " + id + " of ").orElse("") + "the cluster in "
-                        + cluster.home() + ". \"barnabas cluster start"
-                        + node.map(id -> " " + id).orElse("") + "\" starts it again.");
+                        + cluster.home() + ". " + startCommand(node) + " starts it again.");
     }
 
     void kill(int node) throws IOException, InterruptedException {
         end("KILL", Optional.of(node));
-        call.out().println("Killed node " + node + ". \"barnabas cluster start " + node + "\" starts it again.");
+        call.out().println("Killed node " + node + ". " + startCommand(Optional.of(node)) + " starts it again.");
+    }
+
+    /** The command in quotes, as the user can paste it into a shell. */
+    private String startCommand(Optional<Integer> node) {
+        var home = cluster.home().toString();
+        var word = home.matches("[\\w/.-]+") ? home : "'" + home.replace("'", "'\\''") + "'";
+        return "\"barnabas cluster start" + node.map(id -> " " + id).orElse("")
+                + (cluster.home().equals(call.here().resolve("cluster")) ? "" : " --data " + word) + '"';
     }
 
     private void end(String signal, Optional<Integer> node) throws IOException, InterruptedException {

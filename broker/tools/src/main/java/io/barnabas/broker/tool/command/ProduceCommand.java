@@ -16,6 +16,7 @@ import io.barnabas.broker.tool.terminal.Heap;
 import io.barnabas.broker.tool.terminal.LineFeed;
 import io.barnabas.broker.tool.terminal.Progress;
 import io.barnabas.broker.tool.terminal.RecordLines;
+import io.barnabas.broker.tool.terminal.Utf8Input;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.Compression;
@@ -81,7 +82,7 @@ final class ProduceCommand {
         var settings = settings(call);
         var format = RecordLines.Format.of(
                 call.value(KEY_SEPARATOR).map(ProduceCommand::separator).orElse(null));
-        boolean fromFile = call.words().size() > 1;
+        boolean fromFile = call.words().size() > 1 && !call.words().get(1).equals("-");
         try (InputStream in = fromFile
                 ? new FileInputStream(call.words().get(1))
                 : call.streams().in()) {
@@ -89,7 +90,7 @@ final class ProduceCommand {
             if (!fromFile && System.console() != null) {
                 call.streams().err().println("Each line becomes a record. Ctrl-D ends the input.");
             }
-            var lines = new RecordLines(in, format);
+            var lines = new RecordLines(Utf8Input.of(in), format);
             lines.skipByteOrderMark();
             new ProduceCommand(call).copy(lines, settings);
         }
@@ -124,7 +125,8 @@ final class ProduceCommand {
         if (wanted < 0 || wanted >= partitions) {
             throw new ApiException(
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                    "Topic " + topic + " has " + partitions + " partitions, so there is no partition " + wanted + ".");
+                    "Topic " + topic + " has " + partitions + (partitions == 1 ? " partition" : " partitions")
+                            + ", so there is no partition " + wanted + ".");
         }
     }
 

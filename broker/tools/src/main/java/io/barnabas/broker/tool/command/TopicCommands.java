@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.barnabas.broker.client.PartitionSizes;
 import io.barnabas.broker.client.TopicAdmin;
@@ -182,7 +183,7 @@ final class TopicCommands {
         int partitions = call.number(PARTITIONS).orElse(TopicAdmin.DEFAULT);
         int replicas = call.number(REPLICAS).orElse(TopicAdmin.DEFAULT);
         var admin = new TopicAdmin(call.client());
-        for (var name : call.words()) {
+        forEachTopic(call, "created", name -> {
             try {
                 int created = admin.create(name, partitions, replicas, List.of(), configs)
                         .numPartitions();
@@ -195,7 +196,7 @@ final class TopicCommands {
                 }
                 call.out().println("Topic " + name + " exists already.");
             }
-        }
+        });
     }
 
     private static void grow(Call call) {
@@ -212,9 +213,24 @@ final class TopicCommands {
         call.out().println("Topic " + name + " has " + partitions + " partitions now.");
     }
 
+    /** Stops at the first topic that fails, and names those behind it. */
+    private static void forEachTopic(Call call, String done, Consumer<String> action) {
+        var names = call.words();
+        for (int i = 0; i < names.size(); i++) {
+            try {
+                action.accept(names.get(i));
+            } catch (ApiException e) {
+                var rest = String.join(", ", names.subList(i + 1, names.size()));
+                throw rest.isEmpty()
+                        ? e
+                        : new ApiException(e.error(), e.getMessage() + "\nNot " + done + " either: " + rest);
+            }
+        }
+    }
+
     private static void delete(Call call) {
         var admin = new TopicAdmin(call.client());
-        for (var name : call.words()) {
+        forEachTopic(call, "deleted", name -> {
             try {
                 admin.delete(name);
                 call.out().println("Deleted topic " + name + ".");
@@ -226,6 +242,6 @@ final class TopicCommands {
                     throw call.topics().missing(name);
                 }
             }
-        }
+        });
     }
 }

@@ -1,9 +1,8 @@
 package io.barnabas.broker.tool.terminal;
 
 import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -17,9 +16,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record Streams(InputStream in, PrintStream out, PrintStream err, boolean progress) {
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** The standard streams of this process. */
-    public static Streams standard() {
-        var out = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES);
+    /** The standard streams of this process, with this output. */
+    public static Streams writingTo(OutputStream output) {
+        var out = new BufferedOutputStream(output, BUFFER_BYTES);
         return new Streams(
                 System.in, new PrintStream(out, false, UTF_8), System.err, Boolean.getBoolean("barnabas.progress"));
     }

@@ -33,6 +33,23 @@ class LocalClusterTest {
     }
 
     @Test
+    void aCopiedOrMovedClusterDoesNotStartWithTheDataOfTheOriginal() throws Exception {
+        var original = new LocalCluster(dir.resolve("original"));
+        original.create(List.of(new NodePorts(1, 2, 3)));
+        var copy = new LocalCluster(dir.resolve("copy"));
+        Files.createDirectories(copy.directory(1));
+        Files.copy(original.file(1), copy.file(1));
+
+        original.needOwnData(1);
+        new LocalCluster(Files.createSymbolicLink(dir.resolve("link"), original.home())).needOwnData(1);
+        var refusal = assertThrows(Refusal.class, () -> copy.needOwnData(1));
+        assertTrue(refusal.getMessage().contains("Change this to " + copy.directory(1)), refusal.getMessage());
+
+        var moved = new LocalCluster(Files.move(original.home(), dir.resolve("moved")));
+        assertThrows(Refusal.class, () -> moved.needOwnData(1));
+    }
+
+    @Test
     void pagesBeginAtTheUsualPortAndWellKnownPortsStayFree() {
         assertEquals(
                 List.of(

@@ -26,7 +26,9 @@ class RecordCommandsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        broker = TestBroker.start(dir.resolve("data"), Map.of("group.initial.rebalance.delay.ms", "0"));
+        broker = TestBroker.start(
+                dir.resolve("data"),
+                Map.of("group.initial.rebalance.delay.ms", "0", "socket.request.max.bytes", "3000000"));
     }
 
     @AfterAll
@@ -55,6 +57,29 @@ class RecordCommandsIT {
         assertTrue(command.err().startsWith("Line 501 failed."), command.err());
         assertTrue(command.err().endsWith("Wrote 1000 records to small. 1 record failed.\n"), command.err());
         assertEquals(lines.repeat(4), run("", "consume small").out());
+    }
+
+    @Test
+    void aLineAboveTheLimitOfRequestsHoldsUpNoOtherLine() {
+        String lines = "line\n".repeat(30_000);
+
+        var answer = run(lines + "x".repeat(3_000_000) + "\n" + lines, "produce huge -");
+
+        assertEquals(1, answer.code());
+        assertTrue(answer.err().startsWith("Line 30001 failed."), answer.err());
+        assertTrue(answer.err().contains("socket.request.max.bytes is 3000000"), answer.err());
+        assertEquals(lines + lines, run("", "consume huge").out());
+    }
+
+    @Test
+    void topicsBehindAFailureAreNamed() {
+        run("", "topic create x1 x2");
+        assertEquals(
+                new Answer(
+                        1,
+                        "Deleted topic x1.\n",
+                        "barnabas topic delete: There is no topic nothing.\nNot deleted either: x2\n"),
+                run("", "topic delete x1 nothing x2"));
     }
 
     @Test
