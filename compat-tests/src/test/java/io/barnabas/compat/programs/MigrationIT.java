@@ -43,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * both. {@code -Dkafka.home} starts with another release of Apache Kafka.
  */
 @Timeout(1_800)
+@Tag("slow")
 class MigrationIT {
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     private static final int KILLS = 2;
@@ -54,7 +55,6 @@ class MigrationIT {
     @TempDir
     Path folder;
 
-    @Tag("slow")
     @Test
     void dataMoveToBarnabasAndBack() throws Exception {
         move(20_000);

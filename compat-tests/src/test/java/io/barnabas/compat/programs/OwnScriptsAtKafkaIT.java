@@ -16,6 +16,7 @@ import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Runs Barnabas's own versions of Kafka's scripts with Apache Kafka. With the same arguments and the same broker, they
  * must print exactly the same as Kafka's scripts.
  */
+@Tag("slow")
 class OwnScriptsAtKafkaIT {
     @TempDir
     static Path folder;
