@@ -54,6 +54,12 @@ class CompactionSimulation {
 
     @Test
     void everyKeyKeepsItsLatestValue() {
+        run(Integer.getInteger("seeds", 30));
+    }
+
+    @Test
+    @Tag("slow")
+    void everyKeyKeepsItsLatestValueForMoreSeeds() {
         run(Integer.getInteger("seeds", 300));
     }
 

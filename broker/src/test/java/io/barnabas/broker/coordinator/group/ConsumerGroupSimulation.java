@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
  * -Dsurefire.failIfNoSpecifiedTests=false}.
  */
 class ConsumerGroupSimulation {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = 20;
+    private static final int MORE_SEEDS = 200;
     private static final int MANY_SEEDS = 10_000;
 
     @Test
@@ -24,6 +25,13 @@ class ConsumerGroupSimulation {
     @Test
     void mixedSeeds() {
         run(SEEDS, true);
+    }
+
+    @Test
+    @Tag("slow")
+    void moreSeeds() {
+        run(MORE_SEEDS, false);
+        run(MORE_SEEDS, true);
     }
 
     @Test
