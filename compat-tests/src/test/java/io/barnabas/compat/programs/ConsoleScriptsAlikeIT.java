@@ -12,12 +12,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +37,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Our two console scripts and Kafka's get the same generated input, and must give the same records and exit codes. */
 @Tag("slow")
@@ -127,6 +131,83 @@ class ConsoleScriptsAlikeIT {
         for (var formatter : List.of("Offsets", "GroupMetadata")) {
             sameOutput("--topic __consumer_offsets --partition 0 --offset earliest --timeout-ms 2000"
                     + " --formatter org.apache.kafka.tools.consumer." + formatter + "MessageFormatter");
+        }
+    }
+
+    @Test
+    void eventsForSystemTests() throws Exception {
+        String topic = topic(1, Map.of());
+        run(true, CONSOLE_PRODUCER, "1\n2\n", "--topic " + topic);
+        sameOutput("--topic " + topic + " --from-beginning --max-messages 2 --enable-systest-events");
+    }
+
+    @Test
+    void aTopicThatIsDeletedWhileItIsRead() throws Exception {
+        List<String> results = new ArrayList<>();
+        for (boolean own : List.of(false, true)) {
+            String deleted = topic(1, Map.of());
+            String kept = topic(1, Map.of());
+            run(true, CONSOLE_PRODUCER, "before\n", "--topic " + deleted);
+            // In a classic group, Kafka's script stalls after the deletion, also with Kafka's broker.
+            String options = "--include " + deleted + "|" + kept + " --group " + kept + " --from-beginning"
+                    + " --max-messages 2 --timeout-ms 60000 --command-property auto.commit.interval.ms=50"
+                    + " --command-property group.protocol=consumer";
+            var reader = CompletableFuture.supplyAsync(
+                    () -> run(own, CONSOLE_CONSUMER, "", options), task -> new Thread(task).start());
+            await().atMost(PATIENCE).until(() -> committed(kept) == 1);
+
+            admin.deleteTopics(List.of(deleted)).all().get();
+            run(true, CONSOLE_PRODUCER, "after\n", "--topic " + kept);
+
+            results.add(reader.join().status() + "\n" + reader.join().out());
+        }
+        assertEquals(List.of("0\nbefore\nafter\n", "0\nbefore\nafter\n"), results);
+    }
+
+    private static long committed(String group) throws Exception {
+        return admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().values().stream()
+                .mapToLong(OffsetAndMetadata::offset)
+                .sum();
+    }
+
+    @Test
+    @Tag("long")
+    void aPartitionWithoutALeader() throws Exception {
+        var settings = Map.of("group.initial.rebalance.delay.ms", "0", "offsets.topic.num.partitions", "1");
+        try (var cluster = ChildCluster.started(Product.BARNABAS, folder.resolve("cluster"), settings);
+                var client = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            var replicas = Map.of(0, List.of(1), 1, List.of(3));
+            client.createTopics(List.of(new NewTopic("own-false", replicas), new NewTopic("own-true", replicas)))
+                    .all()
+                    .get();
+            // The topic for offsets can only be created while all nodes run.
+            client.listConsumerGroupOffsets("any").all().get();
+            cluster.node(3).stop();
+            String servers = cluster.bootstrapServers();
+
+            List<String> results = new ArrayList<>();
+            for (boolean own : List.of(false, true)) {
+                String topic = "--topic own-" + own;
+                String keyed = topic + " --reader-property parse.key=true --timeout 0 --request-timeout-ms 3000"
+                        + " --command-property delivery.timeout.ms=3000";
+                // The key "a" belongs to partition 0, and "d" to partition 1.
+                results.add(Stream.of(
+                                run(servers, own, CONSOLE_PRODUCER, "1\n2\n", topic),
+                                run(servers, own, CONSOLE_PRODUCER, "d\tlost\na\t3\n", keyed),
+                                run(servers, own, CONSOLE_PRODUCER, "d\tlost\na\tunread\n", keyed + " --sync"),
+                                run(servers, own, CONSOLE_PRODUCER, "4\n", topic),
+                                run(
+                                        servers,
+                                        own,
+                                        CONSOLE_CONSUMER,
+                                        "",
+                                        topic + " --from-beginning --max-messages 4 --timeout-ms 60000"),
+                                run(servers, own, CONSOLE_CONSUMER, "", topic + " --partition 1 --timeout-ms 500"))
+                        .map(outcome -> outcome.out() + "exit code " + outcome.status())
+                        .collect(Collectors.joining("\n")));
+            }
+            assertEquals(results.get(0), results.get(1));
+            assertTrue(results.get(1).contains("exit code 1\nexit code 0\n1\n2\n3\n4\n"), results.get(1));
         }
     }
 
@@ -240,7 +321,11 @@ class ConsoleScriptsAlikeIT {
     }
 
     private static Outcome run(boolean own, Program program, String input, String options) {
-        String[] words = ("--bootstrap-server " + broker.bootstrapServers() + " " + options).split(" ", -1);
+        return run(broker.bootstrapServers(), own, program, input, options);
+    }
+
+    private static Outcome run(String servers, boolean own, Program program, String input, String options) {
+        String[] words = ("--bootstrap-server " + servers + " " + options).split(" ", -1);
         return own ? OwnScripts.run(program, input, List.of(words)) : InThisJvm.run(program, input, words);
     }
 }
