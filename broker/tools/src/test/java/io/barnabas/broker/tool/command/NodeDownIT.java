@@ -2,11 +2,9 @@ package io.barnabas.broker.tool.command;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -106,7 +104,7 @@ class NodeDownIT {
     void linesArriveOnceAndInOrderWhileTheLeaderChanges() throws Exception {
         create("moving", "1:2:3");
         var numbers = new Numbers();
-        var writer = new Running(cluster.bootstrapServers(), new SequenceInputStream(numbers), "produce moving");
+        var writer = new Running(cluster.bootstrapServers(), numbers, "produce moving");
         var reader = begin("", "kafka-console-consumer --topic moving --from-beginning --max-messages 1");
         assertEquals("0\n", reader.answer().out());
 
@@ -121,22 +119,30 @@ class NodeDownIT {
     }
 
     /** Lines with the numbers from 0, and a thousand more after the test has ended them. */
-    private static final class Numbers implements Enumeration<InputStream> {
+    private static final class Numbers extends InputStream {
         final AtomicInteger next = new AtomicInteger();
         final AtomicBoolean isOver = new AtomicBoolean();
         private int afterwards = 1_000;
+        private ByteArrayInputStream line = new ByteArrayInputStream(new byte[0]);
 
         @Override
-        public boolean hasMoreElements() {
-            return afterwards > 0;
+        public int read() {
+            return line().read();
         }
 
         @Override
-        public InputStream nextElement() {
-            if (isOver.get()) {
-                afterwards--;
+        public int read(byte[] into, int offset, int length) {
+            return line().read(into, offset, length);
+        }
+
+        private ByteArrayInputStream line() {
+            if (line.available() == 0 && afterwards > 0) {
+                if (isOver.get()) {
+                    afterwards--;
+                }
+                line = new ByteArrayInputStream((next.getAndIncrement() + "\n").getBytes(UTF_8));
             }
-            return new ByteArrayInputStream((next.getAndIncrement() + "\n").getBytes(UTF_8));
+            return line;
         }
     }
 
@@ -177,7 +183,7 @@ class NodeDownIT {
 
     @Test
     void timeLimitsHoldWhileNoBrokerAnswers() throws Exception {
-        try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (var silent = new ServerSocket(0, 50, InetAddress.getAllByName("127.0.0.1")[0])) {
             String server = "127.0.0.1:" + silent.getLocalPort();
             String patient = " --command-property request.timeout.ms=" + FOREVER_MS;
             String read = "kafka-console-consumer --topic t --timeout-ms 200" + patient;
