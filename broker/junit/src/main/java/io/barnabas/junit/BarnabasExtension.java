@@ -60,7 +60,7 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         return new BarnabasExtension(shared, nodes, more);
     }
 
-    /** Returns a copy of this extension that starts so many brokers, from 1 to 9. */
+    /** Returns a copy of this extension that starts the given number of brokers, from 1 to 9. */
     public BarnabasExtension nodes(int count) {
         return new BarnabasExtension(shared, count, config);
     }
