@@ -12,9 +12,7 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.Listener;
-import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.NetworkSettings;
 
@@ -33,15 +31,6 @@ final class BoundListeners {
         this.config = config;
         this.listeners = listeners;
         this.network = network;
-    }
-
-    static void refuseUnknownProtocols(BrokerConfig config) {
-        for (Listener listener : config.listeners()) {
-            if (listener.protocol() != SecurityProtocol.PLAINTEXT) {
-                throw new ConfigException("Listener " + listener + " asks for " + listener.protocol()
-                        + ", but this version speaks PLAINTEXT only; change listener.security.protocol.map.");
-            }
-        }
     }
 
     static NetworkSettings settings(BrokerConfig config) {

@@ -24,7 +24,6 @@ import io.barnabas.broker.controlplane.publisher.HeapWarnings;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
-import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.controller.PartitionHeap;
 import io.barnabas.storage.dir.LogDirectoryException;
@@ -44,7 +43,6 @@ public final class Broker implements AutoCloseable {
 
     private final BrokerConfig config;
     private final Runnable onFatal;
-    private final Authorizer authorizer;
     private final StartedParts parts = new StartedParts();
     private final Map<String, Integer> ports = new HashMap<>();
     private final CountDownLatch terminated = new CountDownLatch(1);
@@ -52,18 +50,13 @@ public final class Broker implements AutoCloseable {
     /** Completes when the start has ended, in success or failure. */
     private final CompletableFuture<Void> booted = new CompletableFuture<>();
 
+    private NodeSecurity security;
     private volatile BrokerServer server;
     private volatile boolean started;
 
-    private Broker(BrokerConfig config, Runnable onFatal, Authorizer authorizer) {
+    private Broker(BrokerConfig config, Runnable onFatal) {
         this.config = config;
         this.onFatal = onFatal;
-        this.authorizer = authorizer;
-    }
-
-    /** Starts a node without an authorizer. */
-    public static Broker start(BrokerConfig config, Runnable onFatal) {
-        return start(config, onFatal, Authorizer.ALLOW_ALL);
     }
 
     /**
@@ -72,17 +65,16 @@ public final class Broker implements AutoCloseable {
      * @param onFatal called when the node cannot go on: its last log directory or the one with the cluster metadata has
      *     failed, or it can no longer follow the metadata. The log says why. End the process then, or close the node on
      *     another thread
-     * @param authorizer decides what clients may do
      * @throws ConfigException if the configuration cannot be used
      * @throws BrokerStartException if the start fails for any other reason; nothing is left running
      */
-    public static Broker start(BrokerConfig config, Runnable onFatal, Authorizer authorizer) {
-        return start(config, onFatal, authorizer, stop -> {});
+    public static Broker start(BrokerConfig config, Runnable onFatal) {
+        return start(config, onFatal, stop -> {});
     }
 
     /** @param onCreated gets an action that stops the node before the process ends, also while the node starts */
-    static Broker start(BrokerConfig config, Runnable onFatal, Authorizer authorizer, Consumer<Runnable> onCreated) {
-        var broker = new Broker(config, onFatal, authorizer);
+    static Broker start(BrokerConfig config, Runnable onFatal, Consumer<Runnable> onCreated) {
+        var broker = new Broker(config, onFatal);
         onCreated.accept(broker::stopForExit);
         try {
             broker.boot();
@@ -123,10 +115,11 @@ public final class Broker implements AutoCloseable {
         var telemetry = newTelemetry();
         var limits = new ConnectionLimits(
                 config.intValue("max.connections"), config.socketRequestMaxBytes(), Clock.SYSTEM::nanoTime);
+        security = parts.add(new NodeSecurity(config, telemetry, Clock.SYSTEM));
         ControlPlane controllers = parts.add(
                 config.isController()
-                        ? new ControllerServer(config, limits.ofController(), telemetry, authorizer)
-                        : new ControllerClient(config, limits.ofController()));
+                        ? new ControllerServer(config, limits.ofController(), telemetry, security)
+                        : new ControllerClient(config, limits.ofController(), security));
         String welcome = config.isBroker()
                 ? bootBroker(controllers, limits, telemetry, startedNanos)
                 : bootController(controllers, limits, telemetry);
@@ -158,8 +151,8 @@ public final class Broker implements AutoCloseable {
     /** @return a sentence for the log that says who can connect to which port */
     private String bootBroker(ControlPlane controllers, ConnectionLimits limits, Telemetry telemetry, long startedNanos)
             throws IOException {
-        var environment = new RealEnvironment(config, limits, telemetry);
-        var broker = parts.add(new BrokerServer(config, environment, telemetry, authorizer));
+        var environment = new RealEnvironment(config, limits, telemetry, security);
+        var broker = parts.add(new BrokerServer(config, environment, telemetry, security.authorizer()));
         server = broker;
 
         // Bind the ports first: a start that cannot succeed should fail before it touches the disk.
@@ -233,7 +226,6 @@ public final class Broker implements AutoCloseable {
 
     /** @throws ConfigException if the configuration has security settings that this version does not enforce */
     public static void refuseUnsupported(BrokerConfig config) {
-        BoundListeners.refuseUnknownProtocols(config);
         UnenforcedSecurity.refusal(config).ifPresent(reason -> {
             throw new ConfigException(reason);
         });

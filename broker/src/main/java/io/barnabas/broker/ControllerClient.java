@@ -34,6 +34,7 @@ import io.barnabas.storage.runtime.DaemonThreads;
 final class ControllerClient implements ControlPlane {
     private final BrokerConfig config;
     private final ConnectionLimits limits;
+    private final NodeSecurity security;
     private final CommittedMetadata metadata = new CommittedMetadata();
     private final ControllerAddresses controllers;
     private final StartedParts parts = new StartedParts();
@@ -43,7 +44,8 @@ final class ControllerClient implements ControlPlane {
     private PeerSettings peerSettings;
     private ActiveControllerChannel channel;
 
-    ControllerClient(BrokerConfig config, ConnectionLimits limits) {
+    ControllerClient(BrokerConfig config, ConnectionLimits limits, NodeSecurity security) {
+        this.security = security;
         this.config = config;
         this.limits = limits;
         var voters = new TreeMap<Integer, HostPort>();
@@ -69,8 +71,10 @@ final class ControllerClient implements ControlPlane {
         peerSettings = PeerSettings.of(
                         ConnectedNodes.clientId(config.nodeId(), false),
                         Build.read().version())
-                .inCluster(identity.clusterId());
+                .inCluster(identity.clusterId())
+                .securedBy(security.toControllers());
         var cluster = Cluster.withoutReplicas(config.nodeId(), identity.clusterId());
+        metadata.listen(security::apply);
         metadata.listen(cluster::apply);
         var follower = new MetadataFollower(
                 config.nodeId(),
@@ -94,6 +98,7 @@ final class ControllerClient implements ControlPlane {
         showSignsOfLife();
         follower.start();
         channel.awaitMetadata(cluster, controllers);
+        security.loaded();
     }
 
     /** Keeps a connection to each controller, so that none of them takes this node for ended. */

@@ -43,7 +43,6 @@ import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.peer.LifelineConnections;
 import io.barnabas.broker.network.peer.PeerConnections;
 import io.barnabas.broker.network.peer.PeerSettings;
-import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.telemetry.CheckResult;
@@ -69,7 +68,7 @@ final class ControllerServer implements ControlPlane {
 
     private final BrokerConfig config;
     private final Telemetry telemetry;
-    private final Authorizer authorizer;
+    private final NodeSecurity security;
     private final StartedParts parts = new StartedParts();
     private final ConnectionLimits limits;
     private final IoThreads threads;
@@ -81,13 +80,13 @@ final class ControllerServer implements ControlPlane {
     private MetadataFollower follower;
     private ControllerChannel channel;
 
-    ControllerServer(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry, Authorizer authorizer) {
+    ControllerServer(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry, NodeSecurity security) {
         this.config = config;
         this.telemetry = telemetry;
-        this.authorizer = authorizer;
+        this.security = security;
         this.limits = limits;
         threads = parts.add(new IoThreads("controller-io", IO_THREADS));
-        network = parts.add(new NetworkServer(threads, BoundListeners.settings(config), limits));
+        network = parts.add(new NetworkServer(threads, BoundListeners.settings(config), limits, security.guards()));
         listeners = new BoundListeners(config, config.controllerListeners(), network);
     }
 
@@ -110,7 +109,8 @@ final class ControllerServer implements ControlPlane {
         peerSettings = PeerSettings.of(
                         ConnectedNodes.clientId(config.nodeId(), true),
                         Build.read().version())
-                .inCluster(identity.clusterId());
+                .inCluster(identity.clusterId())
+                .securedBy(security.toControllers());
         var voters = MetadataVoter.voters(config);
         boolean areFixed = MetadataVoter.areFixed(config);
         var timer = parts.add(new WheelTimer());
@@ -133,6 +133,7 @@ final class ControllerServer implements ControlPlane {
         node = parts.add(
                 MetadataVoter.create(config, identity.clusterId(), voters, first == null ? transport : first, onFatal));
         var cluster = Cluster.withoutReplicas(config.nodeId(), identity.clusterId());
+        node.metadata().listen(security::apply);
         node.metadata().listen(cluster::apply);
         var self = new QuorumMember(config.kraftVersion(), identity.metadataDirId(), listeners.ofControllers(voters));
         var watches =
@@ -144,7 +145,7 @@ final class ControllerServer implements ControlPlane {
                 cluster,
                 self,
                 Clock.SYSTEM,
-                authorizer,
+                security.authorizer(),
                 watches::connected,
                 ofQuorum(self, transport, identity.clusterId(), timer));
         var local = new LocalControllerChannel(
@@ -182,6 +183,7 @@ final class ControllerServer implements ControlPlane {
         if (node.leaderId() != config.nodeId()) {
             active.awaitMetadata(cluster, addresses);
         }
+        security.loaded();
         if (transport != null) {
             var lifecycle = new ControllerLifecycle(
                     config.nodeId(),

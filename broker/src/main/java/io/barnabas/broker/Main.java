@@ -11,7 +11,6 @@ import io.barnabas.broker.format.EmptyVolumes;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.logging.SignalLog;
 import io.barnabas.broker.network.peer.HostNames;
-import io.barnabas.broker.request.Authorizer;
 import io.barnabas.protocol.NativeLibraries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,8 +89,8 @@ public final class Main {
                         "Native libraries are unpacked into {}, because they cannot be loaded from {}",
                         place,
                         System.getProperty("java.io.tmpdir")));
-        return Broker.start(config, Main::halt, Authorizer.ALLOW_ALL, stop -> Runtime.getRuntime()
-                .addShutdownHook(new Thread(stop, "shutdown")));
+        return Broker.start(
+                config, Main::halt, stop -> Runtime.getRuntime().addShutdownHook(new Thread(stop, "shutdown")));
     }
 
     private static void startLogging() {

@@ -53,12 +53,12 @@ final class RealEnvironment implements BrokerEnvironment {
     private final PeerSettings peerSettings;
     private final StartedParts peers = new StartedParts();
 
-    RealEnvironment(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry) {
+    RealEnvironment(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry, NodeSecurity security) {
         this.telemetry = telemetry;
         this.limits = limits;
         limits.interBrokerListener(
                 config.interBrokerListenerName(), config.brokerListeners().size() == 1);
-        network = new NetworkServer(ioThreads, BoundListeners.settings(config), limits);
+        network = new NetworkServer(ioThreads, BoundListeners.settings(config), limits, security.guards());
         listeners = new BoundListeners(config, config.brokerListeners(), network);
         if (config.messageMaxBytes() > limits.maxRequestBytes()
                 && config.socketRequestMaxBytes() > limits.maxRequestBytes()) {
@@ -68,7 +68,8 @@ final class RealEnvironment implements BrokerEnvironment {
                     Math.min(config.messageMaxBytes(), config.socketRequestMaxBytes()),
                     limits.maxRequestBytes());
         }
-        peerSettings = PeerSettings.of("broker-" + config.nodeId(), Build.read().version());
+        peerSettings = PeerSettings.of("broker-" + config.nodeId(), Build.read().version())
+                .securedBy(security.toBrokers());
     }
 
     /** Binds the ports; clients are not served yet. */

@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
-import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
@@ -18,6 +17,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.CreateTopicsResponse;
+import io.barnabas.storage.runtime.Clock;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -67,7 +67,8 @@ class ControllerListenerIT {
                 "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                 "log.dirs", logDir.toString()));
         var limits = new ConnectionLimits(100, System::nanoTime);
-        try (var controller = new ControllerServer(config, limits, new Telemetry(), Authorizer.ALLOW_ALL)) {
+        try (var controller = new ControllerServer(
+                config, limits, new Telemetry(), new NodeSecurity(config, new Telemetry(), Clock.SYSTEM))) {
             controller.bind();
             controller.start(NodeIdentity.of(config), () -> {});
             try (var client = new RawClient(controller.ports().get("CONTROLLER"))) {

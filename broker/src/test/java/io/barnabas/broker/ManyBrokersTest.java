@@ -18,7 +18,6 @@ import io.barnabas.broker.controlplane.lifecycle.BrokerLifecycle;
 import io.barnabas.broker.controlplane.lifecycle.Registration;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
-import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.WheelTimer;
 import io.barnabas.protocol.Uuid;
@@ -93,7 +92,10 @@ class ManyBrokersTest {
     private Member join(int id, String clusterId, int controllerPort, Listener listener, WheelTimer timer) {
         var config = config(id, "broker", "PLAINTEXT://127.0.0.1:0", controllerPort);
         var identity = new NodeIdentity(clusterId, List.of(Uuid.random()), Uuid.random());
-        var controllers = new ControllerClient(config, new ConnectionLimits(100, System::nanoTime));
+        var controllers = new ControllerClient(
+                config,
+                new ConnectionLimits(100, System::nanoTime),
+                new NodeSecurity(config, new Telemetry(), Clock.SYSTEM));
         controllers.start(identity, () -> {});
         var lifecycle = new BrokerLifecycle(
                 controllers.channel(),
@@ -124,7 +126,7 @@ class ManyBrokersTest {
                         ofController,
                         new ConnectionLimits(10_000, System::nanoTime),
                         new Telemetry(),
-                        Authorizer.ALLOW_ALL);
+                        new NodeSecurity(ofController, new Telemetry(), Clock.SYSTEM));
                 // The controller checks whether the brokers' port is open.
                 var port = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress());
                 var timer = new WheelTimer()) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.SecuritySettings;
 
 /**
  * The configuration of one node: a KRaft server.properties as Apache Kafka reads it, and the dynamic configs on
@@ -77,6 +78,11 @@ public final class BrokerConfig {
      */
     public BrokerConfig withDynamic(Map<String, String> ofCluster, Map<String, String> ofBroker) {
         return new BrokerConfig(new ConfigLayers(ofBroker, ofCluster, layers.ofFile()), listeners);
+    }
+
+    /** The keys {@code ssl.*} and {@code sasl.*} as one listener sees them. */
+    public SecuritySettings securityOf(String listenerName) {
+        return SecuritySettings.of(layers().all()).ofListener(listenerName);
     }
 
     public ConfigLayers layers() {

@@ -17,6 +17,7 @@ import io.netty.channel.Channel;
 record ConnectionPipeline(
         NetworkSettings settings,
         ConnectionLimits limits,
+        Guards guards,
         Executor requestThreads,
         HandlerRegistry registry,
         FailureLog failures,
@@ -24,20 +25,19 @@ record ConnectionPipeline(
 
     void addTo(Channel channel, Connection connection) {
         var closings = limits.closings();
-        var responses = new ResponseSequencer(failures, counts, requestThreads, limits, channel);
+        var responses = new ResponseSequencer(failures, counts, requestThreads, limits, guards.quotas(), channel);
         var frames = new FrameDecoder(settings.requestMaxBytes(), limits.memory(), responses::takesMore, closings);
         var admission = new Admission(limits.count(), limits.roleOf(connection.listenerName()), closings, () -> {
             frames.use(limits.ofNodes().frames());
             responses.use(limits.ofNodes());
         });
         responses.source(frames);
-        channel.config().setRecvByteBufAllocator(new FrameReads(frames));
-        channel.pipeline()
-                .addLast(
-                        admission,
-                        new IdleCloser(settings.maxIdleMs(), limits.nanoTime()),
-                        frames,
-                        new RequestDecoder(registry, connection, admission, closings),
-                        responses);
+        AddressGate.addTo(channel, connection, guards.quotas(), limits);
+        channel.pipeline().addLast(admission, new IdleCloser(settings.maxIdleMs(), limits.nanoTime()));
+        if (!TlsStage.addTo(channel, connection, guards.tls(), limits, requestThreads)) {
+            // Under TLS, this would read ciphertext into the frames.
+            channel.config().setRecvByteBufAllocator(new FrameReads(frames));
+        }
+        channel.pipeline().addLast(frames, new RequestDecoder(registry, connection, admission, closings), responses);
     }
 }

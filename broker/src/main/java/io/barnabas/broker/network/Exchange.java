@@ -3,7 +3,6 @@ package io.barnabas.broker.network;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -91,13 +90,7 @@ final class Exchange {
         if (bytes > SMALL_BYTES) {
             takeHeap(bytes);
         }
-        if (request.declaration().access().isGranted(request.context())) {
-            return request.handler().handle(request.context(), parsed);
-        }
-        var refusal = failureResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
-        return refusal == null
-                ? CompletableFuture.failedFuture(new CloseConnection(context().describe() + " is not authorized"))
-                : CompletableFuture.completedFuture(refusal);
+        return request.declaration().access().call(request.handler(), request.context(), parsed);
     }
 
     private synchronized void takeHeap(long bytes) {

@@ -36,16 +36,18 @@ public final class NetworkServer implements AutoCloseable {
     private final IoThreads threads;
     private final NetworkSettings settings;
     private final ConnectionLimits limits;
+    private final Guards guards;
     private final AtomicLong connectionIds = new AtomicLong();
     private final List<Channel> listening = new ArrayList<>();
     private volatile ConnectionPipeline pipeline;
     private final ChannelGroup open;
 
     /** @param threads read and write the connections; closed by the caller, after this object */
-    public NetworkServer(IoThreads threads, NetworkSettings settings, ConnectionLimits limits) {
+    public NetworkServer(IoThreads threads, NetworkSettings settings, ConnectionLimits limits, Guards guards) {
         this.threads = threads;
         this.settings = settings;
         this.limits = limits;
+        this.guards = guards;
         // With true, the group also closes connections that are accepted after it was closed.
         this.open = new DefaultChannelGroup(threads.group().next(), true);
     }
@@ -96,7 +98,7 @@ public final class NetworkServer implements AutoCloseable {
      */
     public void serve(HandlerRegistry registry, FailureLog failures, Telemetry telemetry) {
         pipeline = new ConnectionPipeline(
-                settings, limits, requestThreads.executor(), registry, failures, new RequestCounts(telemetry));
+                settings, limits, guards, requestThreads.executor(), registry, failures, new RequestCounts(telemetry));
         listening.forEach(channel -> channel.config().setAutoRead(true));
     }
 

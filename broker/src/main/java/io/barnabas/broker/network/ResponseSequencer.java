@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.quota.Quotas;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.protocol.ApiException;
@@ -51,6 +52,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             RequestCounts counts,
             Executor requestThreads,
             ConnectionLimits limits,
+            Quotas quotas,
             Channel channel) {
         this.failures = failures;
         this.counts = counts;

@@ -1,6 +1,11 @@
 package io.barnabas.broker.request;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.wire.ApiMessage;
 
 /**
  * The permissions that a client needs for requests of one API. The network package checks {@link #cluster} before it
@@ -26,6 +31,18 @@ public final class Access {
     /** The client needs one of these operations on the cluster. */
     public static Access cluster(Operation... operations) {
         return new Access(List.of(operations));
+    }
+
+    /** Calls the handler if the client may send the request. No handler is called in any other way. */
+    public <Q extends ApiMessage> CompletionStage<? extends ApiMessage> call(
+            Handler<Q> handler, RequestContext context, Q request) {
+        if (isGranted(context)) {
+            return handler.handle(context, request);
+        }
+        var refusal = handler.failure(context, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        return refusal == null
+                ? CompletableFuture.failedFuture(new CloseConnection(context.describe() + " is not authorized"))
+                : CompletableFuture.completedFuture(refusal);
     }
 
     /** Whether the client may send the request. The handler may still refuse parts of it. */

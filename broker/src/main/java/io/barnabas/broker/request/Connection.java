@@ -8,9 +8,6 @@ import java.util.concurrent.Executor;
  * the client sends them (ApiVersions v3+, KIP-511).
  */
 public final class Connection {
-    /** The principal of every client, because this broker has no authentication. */
-    public static final String ANONYMOUS = "User:ANONYMOUS";
-
     /** Used for requests that a node of the cluster sends on its own behalf. */
     static final Connection OF_NODE =
             new Connection(0, "", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
@@ -20,6 +17,7 @@ public final class Connection {
     private final InetAddress clientAddress;
     private final Executor thread;
     private final Authorizer authorizer;
+    private volatile Principal principal = Principal.ANONYMOUS;
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
     private volatile Runnable whenOfNode = () -> {};
@@ -48,8 +46,13 @@ public final class Connection {
         return clientAddress;
     }
 
-    public String principal() {
-        return ANONYMOUS;
+    public Principal principal() {
+        return principal;
+    }
+
+    /** Called before the first request is handled. A client that logs in again must remain the same principal. */
+    public void authenticatedAs(Principal proven) {
+        principal = proven;
     }
 
     Authorizer authorizer() {

@@ -41,9 +41,11 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
      * The context of a client's request that another broker has forwarded inside this request. The client's permissions
      * are checked here, too.
      */
-    public RequestContext passedOn(ApiKey clientsApi, short clientsVersion, InetAddress clientAddress) {
+    public RequestContext passedOn(
+            ApiKey clientsApi, short clientsVersion, Principal principal, InetAddress clientAddress) {
         var client = new Connection(
                 connection.id(), listenerName(), clientAddress, connection.thread(), connection.authorizer());
+        client.authenticatedAs(principal);
         return new RequestContext(client, clientsApi, clientsVersion, correlationId, clientId);
     }
 
@@ -55,7 +57,7 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
         return connection.clientAddress();
     }
 
-    public String principal() {
+    public Principal principal() {
         return connection.principal();
     }
 

@@ -175,7 +175,13 @@ class ConnectionLimitsTest {
         channels.add(channel);
         var registry = new HandlerRegistry(List.of(new Answering()), Authorizer.ALLOW_ALL);
         new ConnectionPipeline(
-                        settings, of, Runnable::run, registry, new FailureLog(), new RequestCounts(new Telemetry()))
+                        settings,
+                        of,
+                        Guards.NONE,
+                        Runnable::run,
+                        registry,
+                        new FailureLog(),
+                        new RequestCounts(new Telemetry()))
                 .addTo(
                         channel,
                         new Connection(

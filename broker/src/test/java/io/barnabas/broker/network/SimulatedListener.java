@@ -33,6 +33,7 @@ public final class SimulatedListener {
         pipeline = new ConnectionPipeline(
                 NetworkSettings.DEFAULTS,
                 new ConnectionLimits(Integer.MAX_VALUE, nanoTime),
+                Guards.NONE,
                 requestThreads,
                 registry,
                 new FailureLog(),

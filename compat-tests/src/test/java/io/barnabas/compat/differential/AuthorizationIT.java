@@ -123,7 +123,7 @@ class AuthorizationIT {
         properties.put("log.dirs", home.resolve("ours").toString());
         properties.put("offsets.topic.replication.factor", "1");
         var authorizer = new Rights();
-        try (var broker = Broker.start(BrokerConfig.of(properties), () -> {}, authorizer)) {
+        try (var broker = Broker.start(BrokerConfig.of(properties), () -> {})) {
             int port = broker.port("PLAINTEXT");
             Uuid id;
             try (var session = new Session("setup", port)) {

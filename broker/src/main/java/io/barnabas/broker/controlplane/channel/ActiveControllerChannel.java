@@ -204,7 +204,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
                     .historyIndex(position.index())
                     .requestApiKey(request.apiKey())
                     .requestApiVersion(version)
-                    .principal(isOwn ? null : context.principal())
+                    .principal(isOwn ? null : context.principal().text())
                     .clientAddress(context.clientAddress().getAddress())
                     .request(body.toByteArray());
         }

@@ -29,7 +29,7 @@ public final class LocalControllerChannel implements ControllerChannel {
         Handler<ApiMessage> handler = handlers.find(request.apiKey());
         CompletionStage<? extends ApiMessage> handled;
         try {
-            handled = handler.handle(context, request);
+            handled = handlers.declaration(handler.api()).access().call(handler, context, request);
         } catch (ApiException e) {
             // A handler may throw, but the caller repeats the request only if the stage fails.
             return CompletableFuture.failedFuture(e);

@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.request.Access;
-import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.ControllerException;
 import io.barnabas.metadata.image.History;
@@ -74,14 +74,14 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
         ApiMessage request = api.readRequest(new WireReader(ByteBuffer.wrap(envelope.request())), version);
         var origin = envelope.principal() == null
                 ? RequestContext.ofNode(api, version)
-                : context.passedOn(api, version, address(envelope));
+                : context.passedOn(api, version, Principal.ANONYMOUS, address(envelope));
         return controller
                 .ask(origin, request)
                 .handle((answer, failure) -> failure == null ? response(answer, version) : refusal(failure));
     }
 
     private static InetAddress address(ForwardToControllerRequest envelope) {
-        if (!envelope.principal().equals(Connection.ANONYMOUS)) {
+        if (!envelope.principal().equals(Principal.ANONYMOUS.text())) {
             throw new ApiException(
                     ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE,
                     "This version has no authentication and knows no " + envelope.principal());

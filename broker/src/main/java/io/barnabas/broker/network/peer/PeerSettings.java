@@ -18,7 +18,8 @@ public record PeerSettings(
         int maxResponseBytes,
         int maxInFlightBytes,
         long maxIdleMs,
-        String clusterId) {
+        String clusterId,
+        PeerSecurity security) {
     /**
      * More than any batch that a follower may have to copy, but less than the size that the first letters of a text
      * stand for, such as an HTTP response.
@@ -30,7 +31,7 @@ public record PeerSettings(
 
     public PeerSettings(
             String clientId, String softwareVersion, int maxResponseBytes, int maxInFlightBytes, long maxIdleMs) {
-        this(clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, null);
+        this(clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, null, PeerSecurity.NONE);
     }
 
     public static PeerSettings of(String clientId, String softwareVersion) {
@@ -39,6 +40,12 @@ public record PeerSettings(
 
     /** The same settings for connections that are kept only if the intended node of this cluster answers. */
     public PeerSettings inCluster(String id) {
-        return new PeerSettings(clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, id);
+        return new PeerSettings(clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, id, security);
+    }
+
+    /** The same settings for a listener with TLS or SASL. */
+    public PeerSettings securedBy(PeerSecurity proof) {
+        return new PeerSettings(
+                clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, clusterId, proof);
     }
 }

@@ -1,0 +1,81 @@
+package io.barnabas.broker;
+
+import io.barnabas.broker.client.security.SettingsException;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.controlplane.NodeConfig;
+import io.barnabas.broker.network.Guards;
+import io.barnabas.broker.network.peer.PeerSecurity;
+import io.barnabas.broker.network.tls.NodeTls;
+import io.barnabas.broker.quota.Quotas;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.security.acl.Acls;
+import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.metadata.image.ConfigsImage;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.storage.runtime.Clock;
+
+/** The certificates, logins, ACLs and quotas of a node. Its broker and its controller share them. */
+final class NodeSecurity implements AutoCloseable {
+    private final StartedParts parts = new StartedParts();
+    private final NodeConfig nodeConfig;
+    private final Guards guards;
+    private final Acls acls;
+    private final PeerSecurity toBrokers;
+    private final PeerSecurity toControllers;
+
+    /** @throws ConfigException if the settings cannot be used */
+    NodeSecurity(BrokerConfig config, Telemetry telemetry, Clock clock) {
+        nodeConfig = new NodeConfig(config);
+        try {
+            var tls = parts.add(NodeTls.of(config, telemetry, clock));
+            var logins = parts.add(Logins.of(config, telemetry, clock));
+            guards = new Guards(tls, logins, Quotas.of(config, telemetry, clock));
+            acls = Acls.of(config, telemetry, clock);
+            toBrokers = config.isBroker() ? parts.add(PeerSecurity.toBrokers(config, tls)) : PeerSecurity.NONE;
+            toControllers = parts.add(PeerSecurity.toControllers(config, tls));
+        } catch (RuntimeException e) {
+            parts.close();
+            throw e instanceof SettingsException ? new ConfigException(e.getMessage()) : e;
+        }
+    }
+
+    Guards guards() {
+        return guards;
+    }
+
+    Authorizer authorizer() {
+        return acls.authorizer();
+    }
+
+    PeerSecurity toBrokers() {
+        return toBrokers;
+    }
+
+    PeerSecurity toControllers() {
+        return toControllers;
+    }
+
+    /** Must be the first listener of the metadata, so that no client meets a new topic under old ACLs. */
+    void apply(MetadataChange change) {
+        acls.apply(change);
+        guards.logins().apply(change);
+        guards.quotas().apply(change);
+        if (!change.configs(ConfigsImage.ResourceType.BROKER).isEmpty()) {
+            var current = nodeConfig.at(change.after());
+            guards.tls().reconfigure(current);
+            guards.quotas().reconfigure(current);
+        }
+    }
+
+    /** The node has the metadata that was committed when it started. */
+    void loaded() {
+        acls.loaded();
+    }
+
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,45 @@
+package io.barnabas.broker.security.sasl;
+
+import java.nio.ByteBuffer;
+
+import io.barnabas.broker.request.Principal;
+
+/** The broker's side of a SASL mechanism on one listener. Any thread. */
+public interface ServerMechanism extends AutoCloseable {
+    /** Begins one login. Must not block. */
+    Dialog begin();
+
+    @Override
+    default void close() {}
+
+    /** One login. It is called on a request thread, by one thread at a time. */
+    interface Dialog extends AutoCloseable {
+        /** Takes bytes of a client that nobody knows yet. Whatever they are, this returns a step and does not throw. */
+        Step accept(byte[] token);
+
+        @Override
+        default void close() {}
+    }
+
+    /** What follows from the client's bytes. */
+    sealed interface Step {}
+
+    /** The client must answer these bytes. */
+    record Challenge(ByteBuffer bytes) implements Step {}
+
+    /**
+     * The client has logged in.
+     *
+     * @param bytes the last ones for the client
+     * @param expiresAtMs when its credential expires, by the wall clock; {@link Long#MAX_VALUE} for never
+     */
+    record Success(ByteBuffer bytes, Principal principal, long expiresAtMs) implements Step {}
+
+    /**
+     * The login has failed.
+     *
+     * @param message for the client, as Kafka words it; null to close without a response, so that the client retries
+     * @param reason for the log; it contains no secret
+     */
+    record Refusal(String message, String reason) implements Step {}
+}
