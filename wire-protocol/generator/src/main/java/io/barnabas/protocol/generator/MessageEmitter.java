@@ -49,6 +49,7 @@ final class MessageEmitter {
         constant("highestVersion", "HIGHEST_VERSION");
         if (keyed) {
             constant("apiKey", "API_KEY");
+            message.top().fields().stream().filter(message::isThrottleTime).forEach(this::throttle);
         }
         for (var struct : message.nested()) {
             out.line("").line("public static final class " + struct.name() + " {");
@@ -61,6 +62,13 @@ final class MessageEmitter {
     private void constant(String method, String constant) {
         out.line("").line("@Override").line("public short " + method + "() {");
         out.line("return " + constant + ";").line("}");
+    }
+
+    private void throttle(Schemas.Field field) {
+        var present = field.versions().condition(message.versions());
+        out.line("").line("@Override").line("public void throttle(int ms, short version) {");
+        out.line("this." + field.name() + " = " + (present.equals("true") ? "ms" : present + " ? ms : 0") + ";");
+        out.line("}");
     }
 
     private String description() {

@@ -20,7 +20,11 @@ final class Schemas {
             boolean unstable,
             Set<String> listeners,
             Struct top,
-            List<Struct> nested) {}
+            List<Struct> nested) {
+        boolean isThrottleTime(Field field) {
+            return type.equals("response") && field.schemaName().equals("ThrottleTimeMs");
+        }
+    }
 
     record Struct(String name, VersionRange versions, List<Field> fields) {}
 

@@ -149,6 +149,9 @@ final class StructEmitter {
         if (!about.isEmpty()) {
             out.line("/** " + about + " */");
         }
+        if (struct.equals(message.top()) && message.isThrottleTime(field)) {
+            out.line("@Override");
+        }
         out.line("public " + field.type().javaType() + " " + field.name() + "() {");
         out.line("return " + field.name() + ";").line("}").line("");
         out.line("public " + struct.name() + " " + field.name() + "("

@@ -1,7 +1,13 @@
 package io.barnabas.protocol.generator;
 
+import java.util.List;
+
 /** Generates Java expressions for a field: its default value, and a test whether it has another value. */
 final class Values {
+    /** Parts of the names of fields that hold secrets. */
+    private static final List<String> SECRETS =
+            List.of("password", "hmac", "authbytes", "salt", "storedkey", "serverkey");
+
     private Values() {}
 
     static String defaultOf(Schemas.Field field) {
@@ -69,10 +75,7 @@ final class Values {
     /** The expression for toString, which shows only the size of a payload and hides secrets. */
     static String shown(Schemas.Message message, Schemas.Field field) {
         var name = field.name();
-        var lower = field.schemaName().toLowerCase(java.util.Locale.ROOT);
-        boolean configValue = lower.equals("value")
-                && (message.name().contains("AlterConfigs") || message.name().equals("ConfigRecord"));
-        if (lower.contains("password") || lower.contains("hmac") || configValue) {
+        if (isSecret(message, field)) {
             return "(" + name + " == null ? \"null\" : \"hidden\")";
         }
         return switch (field.type().kind()) {
@@ -80,5 +83,14 @@ final class Values {
             case BUFFER -> "(" + name + " == null ? \"null\" : " + name + ".remaining() + \" bytes\")";
             default -> name;
         };
+    }
+
+    /** Not even the size of such a field is shown: that of a PLAIN login tells how long the password is. */
+    private static boolean isSecret(Schemas.Message message, Schemas.Field field) {
+        var name = field.schemaName().toLowerCase(java.util.Locale.ROOT);
+        if (name.equals("value")) {
+            return message.name().contains("Config") || message.name().startsWith("CreateTopics");
+        }
+        return SECRETS.stream().anyMatch(name::contains);
     }
 }
