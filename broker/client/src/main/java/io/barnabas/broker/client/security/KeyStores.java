@@ -1,0 +1,208 @@
+package io.barnabas.broker.client.security;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.UnrecoverableKeyException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Reads the keystore and the truststore that the keys {@code ssl.*} describe: JKS, PKCS12, or PEM in a file or in the
+ * settings. Every mistake is a {@link SettingsException}.
+ */
+public final class KeyStores {
+    private static final String KEY_PASSWORD = "ssl.key.password";
+    private static final char[] IN_MEMORY = "memory".toCharArray();
+    private static final Map<String, String> SIGNATURES =
+            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "DSA", "SHA256withDSA", "EdDSA", "EdDSA");
+
+    /** A private key, and its certificate followed by those of the issuers. */
+    public record Identity(PrivateKey key, List<X509Certificate> chain) {
+        public X509Certificate certificate() {
+            return chain.get(0);
+        }
+
+        @Override
+        public String toString() {
+            return certificate().getSubjectX500Principal().getName();
+        }
+    }
+
+    private KeyStores() {}
+
+    /** For {@code SSLContext.init}. Without a keystore they show no certificate. */
+    public static KeyManager[] keyManagers(SecuritySettings settings) {
+        return keyManagerFactory(identities(settings), settings).getKeyManagers();
+    }
+
+    /** For {@code SSLContext.init}. Without a truststore they trust the public authorities that the JDK knows. */
+    public static TrustManager[] trustManagers(SecuritySettings settings) {
+        return trustManagerFactory(trusted(settings), settings).getTrustManagers();
+    }
+
+    /** The content of the keystore; empty if the settings have none. */
+    public static List<Identity> identities(SecuritySettings settings) {
+        var store = StoreSettings.ofKeys(settings);
+        if (store.text("key").isPresent() != store.text("certificate.chain").isPresent()) {
+            throw new SettingsException(
+                    "Set both " + store.nameOf("key") + " and " + store.nameOf("certificate.chain") + ", or neither.");
+        }
+        var key = store.inline("key");
+        if (key.isPresent()) {
+            var chain = store.inline("certificate.chain").orElseThrow();
+            return List.of(matching(identity(key.get(), chain, settings), store.nameOf("key")));
+        }
+        if (!store.hasFile()) {
+            return List.of();
+        }
+        if (store.isPem()) {
+            var pem = store.pemFile();
+            return List.of(matching(identity(pem, pem, settings), store.file()));
+        }
+        return identitiesIn(store);
+    }
+
+    private static Identity identity(Pem key, Pem certificates, SecuritySettings settings) {
+        var chain = certificates.certificates();
+        var algorithm = chain.get(0).getPublicKey().getAlgorithm();
+        return new Identity(
+                key.privateKey(algorithm, settings.text(KEY_PASSWORD), settings.nameOf(KEY_PASSWORD)), chain);
+    }
+
+    private static List<Identity> identitiesIn(StoreSettings store) {
+        var storePassword = store.text("password")
+                .orElseThrow(() -> new SettingsException(store.file() + " needs " + store.nameOf("password") + ", or "
+                        + store.nameOf("type") + "=PEM if it is in that format."));
+        var password = store.settings().text(KEY_PASSWORD).orElse(storePassword).toCharArray();
+        var opened = store.open();
+        var identities = new ArrayList<Identity>();
+        try {
+            for (var alias : Collections.list(opened.aliases())) {
+                var chain = opened.getCertificateChain(alias);
+                if (chain != null && chain.length > 0 && opened.getKey(alias, password) instanceof PrivateKey key) {
+                    var certificates =
+                            Stream.of(chain).map(X509Certificate.class::cast).toList();
+                    identities.add(matching(new Identity(key, certificates), store.file()));
+                }
+            }
+        } catch (UnrecoverableKeyException e) {
+            throw new SettingsException(
+                    store.file() + " has a private key with another password. Set that as "
+                            + store.settings().nameOf(KEY_PASSWORD) + ".",
+                    e);
+        } catch (GeneralSecurityException e) {
+            throw new SettingsException(store.file() + " has a private key that Java cannot read.", e);
+        }
+        return identities;
+    }
+
+    /** TLS itself would notice a key of another certificate only in each handshake, and only at the other end. */
+    private static Identity matching(Identity identity, String source) {
+        var algorithm = SIGNATURES.get(identity.key().getAlgorithm());
+        if (algorithm == null) {
+            return identity;
+        }
+        var mismatch = source + " has a private key that does not belong to the first certificate, " + identity + ".";
+        try {
+            var signature = Signature.getInstance(algorithm);
+            signature.initSign(identity.key());
+            signature.update((byte) 0);
+            byte[] signed = signature.sign();
+            signature.initVerify(identity.certificate().getPublicKey());
+            signature.update((byte) 0);
+            if (!signature.verify(signed)) {
+                throw new SignatureException("The signature does not verify");
+            }
+            return identity;
+        } catch (GeneralSecurityException e) {
+            throw new SettingsException(mismatch, e);
+        }
+    }
+
+    /** The content of the truststore; empty if the settings have none. */
+    public static Optional<List<X509Certificate>> trusted(SecuritySettings settings) {
+        var store = StoreSettings.ofTrust(settings);
+        var inline = store.inline("certificates");
+        if (inline.isPresent() || !store.hasFile()) {
+            return inline.map(Pem::certificates);
+        }
+        if (store.isPem()) {
+            return Optional.of(store.pemFile().certificates());
+        }
+        var opened = store.open();
+        var certificates = new ArrayList<X509Certificate>();
+        try {
+            for (var alias : Collections.list(opened.aliases())) {
+                if (opened.getCertificate(alias) instanceof X509Certificate certificate) {
+                    certificates.add(certificate);
+                }
+            }
+        } catch (GeneralSecurityException e) {
+            throw new SettingsException(store.file() + " has a certificate that Java cannot read.", e);
+        }
+        return Optional.of(certificates);
+    }
+
+    public static KeyManagerFactory keyManagerFactory(List<Identity> identities, SecuritySettings settings) {
+        var key = "ssl.keymanager.algorithm";
+        try {
+            var store = emptyStore();
+            for (var identity : identities) {
+                var chain = identity.chain().toArray(X509Certificate[]::new);
+                store.setKeyEntry(String.valueOf(store.size()), identity.key(), IN_MEMORY, chain);
+            }
+            var factory = KeyManagerFactory.getInstance(settings.text(key).orElse("SunX509"));
+            factory.init(store, IN_MEMORY);
+            return factory;
+        } catch (NoSuchAlgorithmException e) {
+            throw new SettingsException(settings.nameOf(key) + " must be SunX509 or PKIX.", e);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new SettingsException("The keystore cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    public static TrustManagerFactory trustManagerFactory(
+            Optional<List<X509Certificate>> trusted, SecuritySettings settings) {
+        if (trusted.filter(List::isEmpty).isPresent()) {
+            var store = StoreSettings.ofTrust(settings);
+            throw new SettingsException(store.file() + " has no certificate that Java trusts. A PKCS12 file shows its "
+                    + "certificates only with " + store.nameOf("password") + ", and only if keytool added them.");
+        }
+        var key = "ssl.trustmanager.algorithm";
+        try {
+            var store = emptyStore();
+            for (var certificate : trusted.orElse(List.of())) {
+                store.setCertificateEntry(String.valueOf(store.size()), certificate);
+            }
+            var factory = TrustManagerFactory.getInstance(settings.text(key).orElse("PKIX"));
+            factory.init(trusted.isPresent() ? store : null);
+            return factory;
+        } catch (NoSuchAlgorithmException e) {
+            throw new SettingsException(settings.nameOf(key) + " must be PKIX or SunX509.", e);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new SettingsException("The truststore cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** JKS, because PKCS12 spends thousands of hashes on protecting each key. */
+    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        return store;
+    }
+}
