@@ -217,7 +217,7 @@ public final class Broker implements AutoCloseable {
         status.starting("waits until a controller is active, for which more than half of them must run");
         controllers.start(identity, onFatal);
         if (UnenforcedSecurity.reliesOnNoAcls(config)
-                && controllers.metadata().image().carried().hasAcls()) {
+                && !controllers.metadata().image().acls().isEmpty()) {
             throw new ConfigException(
                     "authorizer.class.name is set and the metadata has ACLs, which this version cannot enforce. "
                             + UnenforcedSecurity.HOW_TO_GO_ON);

@@ -309,7 +309,7 @@ final class ConfigsDecider {
         if (type == ResourceType.BROKER && !name.isEmpty()) {
             int node = Integer.parseInt(name);
             if (image.cluster().broker(node) == null
-                    && image.carried().controller(node) == null
+                    && image.controllers().byId(node) == null
                     && !controllers.contains(node)) {
                 return new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, "No node with id " + node + " found.");
             }

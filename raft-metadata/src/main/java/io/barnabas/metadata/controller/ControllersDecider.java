@@ -27,7 +27,7 @@ final class ControllersDecider {
 
     Decision<ControllerRegistrationResponse> register(MetadataImage image, ControllerRegistrationRequest request) {
         var record = record(request);
-        var known = Optional.ofNullable(image.carried().controller(request.controllerId()));
+        var known = Optional.ofNullable(image.controllers().byId(request.controllerId()));
         if (record.features().isEmpty()) {
             // AddRaftVoter does not say what the new voter supports; it has registered that itself.
             known.filter(earlier -> earlier.incarnationId().equals(record.incarnationId()))
@@ -70,7 +70,7 @@ final class ControllersDecider {
                     ErrorCode.UNSUPPORTED_VERSION,
                     "The current MetadataVersion is too old to support controller unregistration.");
         }
-        return image.carried().controller(id) != null
+        return image.controllers().byId(id) != null
                 ? null
                 : new Refusal(
                         ErrorCode.CONTROLLER_ID_NOT_REGISTERED,

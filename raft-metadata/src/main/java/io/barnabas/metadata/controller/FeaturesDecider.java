@@ -182,7 +182,7 @@ final class FeaturesDecider {
     }
 
     private String unsupportedByControllers(MetadataImage image, String name, short level) {
-        for (var controller : image.carried().controllers().toList()) {
+        for (var controller : image.controllers().all()) {
             var range = controller.controllerId() == nodeId
                     ? supported.getOrDefault(name, LevelRange.NONE)
                     : range(controller, name);
@@ -192,7 +192,7 @@ final class FeaturesDecider {
             }
         }
         for (int voter : voters) {
-            if (voter != nodeId && image.carried().controller(voter) == null) {
+            if (voter != nodeId && image.controllers().byId(voter) == null) {
                 return "controller " + voter + " has not registered, and may not support this feature";
             }
         }

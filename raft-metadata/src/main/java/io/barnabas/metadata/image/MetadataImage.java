@@ -14,10 +14,12 @@ import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.PartitionRecord;
 import io.barnabas.protocol.metadata.ProducerIdsRecord;
 import io.barnabas.protocol.metadata.RegisterBrokerRecord;
+import io.barnabas.protocol.metadata.RegisterControllerRecord;
 import io.barnabas.protocol.metadata.RemoveTopicRecord;
 import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.protocol.metadata.UnfenceBrokerRecord;
 import io.barnabas.protocol.metadata.UnregisterBrokerRecord;
+import io.barnabas.protocol.metadata.UnregisterControllerRecord;
 import io.barnabas.protocol.metadata.ZkMigrationStateRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -36,7 +38,8 @@ public final class MetadataImage {
             ConfigsImage.EMPTY,
             FeaturesImage.EMPTY,
             ProducerIdsImage.EMPTY,
-            CarriedRecords.EMPTY);
+            ControllersImage.EMPTY,
+            SecurityImage.EMPTY);
 
     private final long index;
     private final TopicsImage topics;
@@ -44,7 +47,8 @@ public final class MetadataImage {
     private final ConfigsImage configs;
     private final FeaturesImage features;
     private final ProducerIdsImage producerIds;
-    private final CarriedRecords carried;
+    private final ControllersImage controllers;
+    private final SecurityImage security;
 
     private MetadataImage(
             long index,
@@ -53,14 +57,16 @@ public final class MetadataImage {
             ConfigsImage configs,
             FeaturesImage features,
             ProducerIdsImage producerIds,
-            CarriedRecords carried) {
+            ControllersImage controllers,
+            SecurityImage security) {
         this.index = index;
         this.topics = topics;
         this.cluster = cluster;
         this.configs = configs;
         this.features = features;
         this.producerIds = producerIds;
-        this.carried = carried;
+        this.controllers = controllers;
+        this.security = security;
     }
 
     /** The index of the last record batch in this image; 0 before the first. Indexes have gaps. */
@@ -88,8 +94,28 @@ public final class MetadataImage {
         return producerIds;
     }
 
-    public CarriedRecords carried() {
-        return carried;
+    public ControllersImage controllers() {
+        return controllers;
+    }
+
+    public SecurityImage security() {
+        return security;
+    }
+
+    public AclsImage acls() {
+        return security.acls();
+    }
+
+    public ScramImage scram() {
+        return security.scram();
+    }
+
+    public ClientQuotasImage clientQuotas() {
+        return security.clientQuotas();
+    }
+
+    public TokensImage tokens() {
+        return security.tokens();
     }
 
     public History history() {
@@ -98,7 +124,7 @@ public final class MetadataImage {
 
     /** Returns the same metadata with another index. */
     public MetadataImage at(long newIndex) {
-        return new MetadataImage(newIndex, topics, cluster, configs, features, producerIds, carried);
+        return new MetadataImage(newIndex, topics, cluster, configs, features, producerIds, controllers, security);
     }
 
     /** Applies all records in order. */
@@ -127,18 +153,20 @@ public final class MetadataImage {
         } else if (record instanceof ClearElrRecord clear) {
             return with(topics.clearElr(clear.topicName()));
         } else if (record instanceof ConfigRecord config) {
-            return new MetadataImage(index, topics, cluster, configs.with(config), features, producerIds, carried);
+            return new MetadataImage(
+                    index, topics, cluster, configs.with(config), features, producerIds, controllers, security);
         } else if (record instanceof ProducerIdsRecord ids) {
             return with(ids);
         } else if (record instanceof FeatureLevelRecord level) {
-            return new MetadataImage(index, topics, cluster, configs, features.with(level), producerIds, carried);
+            return new MetadataImage(
+                    index, topics, cluster, configs, features.with(level), producerIds, controllers, security);
         } else if (record instanceof NoOpRecord || record instanceof ZkMigrationStateRecord) {
             return this;
         }
-        return applyToBrokers(record);
+        return applyToNodes(record);
     }
 
-    private MetadataImage applyToBrokers(ApiMessage record) {
+    private MetadataImage applyToNodes(ApiMessage record) {
         if (record instanceof BrokerRegistrationChangeRecord change) {
             return with(cluster.with(change));
         } else if (record instanceof RegisterBrokerRecord registration) {
@@ -149,14 +177,22 @@ public final class MetadataImage {
             return with(cluster.with(fencing(fence.id(), fence.epoch(), (byte) 1)));
         } else if (record instanceof UnfenceBrokerRecord unfence) {
             return with(cluster.with(fencing(unfence.id(), unfence.epoch(), (byte) -1)));
+        } else if (record instanceof RegisterControllerRecord registration) {
+            return with(controllers.with(registration));
+        } else if (record instanceof UnregisterControllerRecord removal) {
+            return with(controllers.without(removal.controllerId()));
         }
-        var carriedNext = carried.with(record);
-        if (carriedNext == null) {
+        return applyToSecurity(record);
+    }
+
+    private MetadataImage applyToSecurity(ApiMessage record) {
+        var next = security.with(record);
+        if (next == null) {
             throw new MetadataException("The metadata log holds a "
                     + record.getClass().getSimpleName()
                     + ", which this version does not support. Start the version that wrote it.");
         }
-        return new MetadataImage(index, topics, cluster, configs, features, producerIds, carriedNext);
+        return new MetadataImage(index, topics, cluster, configs, features, producerIds, controllers, next);
     }
 
     private static BrokerRegistrationChangeRecord fencing(int broker, long epoch, byte change) {
@@ -167,18 +203,22 @@ public final class MetadataImage {
     }
 
     private MetadataImage with(TopicsImage next) {
-        return new MetadataImage(index, next, cluster, configs, features, producerIds, carried);
+        return new MetadataImage(index, next, cluster, configs, features, producerIds, controllers, security);
     }
 
     private MetadataImage with(ClusterImage next) {
-        return new MetadataImage(index, topics, next, configs, features, producerIds, carried);
+        return new MetadataImage(index, topics, next, configs, features, producerIds, controllers, security);
+    }
+
+    private MetadataImage with(ControllersImage next) {
+        return new MetadataImage(index, topics, cluster, configs, features, producerIds, next, security);
     }
 
     private MetadataImage without(RemoveTopicRecord removal) {
         var topic = topics.byId(removal.topicId());
         var nextTopics = topics.remove(removal.topicId());
         var nextConfigs = configs.without(ResourceType.TOPIC, topic.name());
-        return new MetadataImage(index, nextTopics, cluster, nextConfigs, features, producerIds, carried);
+        return new MetadataImage(index, nextTopics, cluster, nextConfigs, features, producerIds, controllers, security);
     }
 
     private MetadataImage with(ProducerIdsRecord ids) {
@@ -187,7 +227,7 @@ public final class MetadataImage {
                     + producerIds.nextProducerId() + ", the current one: the metadata log is damaged.");
         }
         var next = new ProducerIdsImage(ids.nextProducerId());
-        return new MetadataImage(index, topics, cluster, configs, features, next, carried);
+        return new MetadataImage(index, topics, cluster, configs, features, next, controllers, security);
     }
 
     /**
@@ -209,7 +249,8 @@ public final class MetadataImage {
                         topics.all().stream().flatMap(TopicImage::records),
                         configs.records(),
                         ids,
-                        carried.records())
+                        controllers.all().stream(),
+                        security.records())
                 .flatMap(part -> part);
     }
 
@@ -223,7 +264,8 @@ public final class MetadataImage {
                 && configs.equals(that.configs)
                 && features.equals(that.features)
                 && producerIds.equals(that.producerIds)
-                && carried.equals(that.carried);
+                && controllers.equals(that.controllers)
+                && security.equals(that.security);
     }
 
     @Override

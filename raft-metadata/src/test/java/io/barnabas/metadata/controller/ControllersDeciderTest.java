@@ -38,7 +38,7 @@ class ControllersDeciderTest {
         withAddress.listeners().add(new ControllerRegistrationRequest.Listener().name("CONTROLLER"));
         register(withAddress);
 
-        var registered = image.carried().controller(OTHER);
+        var registered = image.controllers().byId(OTHER);
         assertEquals("group.version", registered.features().get(0).name());
         assertEquals("CONTROLLER", registered.endPoints().get(0).name());
     }
@@ -49,7 +49,7 @@ class ControllersDeciderTest {
         assertEquals(ErrorCode.INVALID_REQUEST, unregister(Deciders.NODE));
         assertEquals(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, unregister(7));
         assertEquals(ErrorCode.NONE, unregister(OTHER));
-        assertNull(image.carried().controller(OTHER));
+        assertNull(image.controllers().byId(OTHER));
         assertEquals(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, unregister(OTHER));
     }
 

@@ -216,8 +216,8 @@ class MetadataImageTest {
 
     @Test
     void aclsAreDetected() {
-        assertFalse(MetadataImage.EMPTY.carried().hasAcls());
-        assertTrue(full().carried().hasAcls());
+        assertTrue(MetadataImage.EMPTY.acls().isEmpty());
+        assertFalse(full().acls().isEmpty());
     }
 
     @Test

@@ -93,9 +93,9 @@ public final class ControllerLifecycle {
 
     /** Follows the metadata, to notice that the registration was removed although this controller runs. */
     public void apply(MetadataChange change) {
-        var before = change.before().carried();
-        var after = change.after().carried();
-        if (before != after && before.controller(nodeId) != null && after.controller(nodeId) == null) {
+        var before = change.before().controllers();
+        var after = change.after().controllers();
+        if (before != after && before.byId(nodeId) != null && after.byId(nodeId) == null) {
             LOG.info("This controller was unregistered, but it is still running, so it registers again");
             timer.schedule(RETRY_MS, () -> register(false));
         }

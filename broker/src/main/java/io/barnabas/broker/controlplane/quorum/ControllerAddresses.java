@@ -73,9 +73,7 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
     /** The address of a controller; null if it is not known. */
     @Override
     public HostPort apply(int id) {
-        return metadata.get()
-                .carried()
-                .controllers()
+        return metadata.get().controllers().all().stream()
                 .filter(controller -> controller.controllerId() == id)
                 .flatMap(controller -> controller.endPoints().stream())
                 .filter(endpoint -> endpoint.name().equals(listenerName))

@@ -66,7 +66,7 @@ public final class NodeWatches implements AutoCloseable {
         Runnable update = () -> controllers.follow(voters.get());
         node.onLead(update);
         node.metadata().listen(change -> {
-            if (change.before().carried() != change.after().carried()) {
+            if (change.before().controllers() != change.after().controllers()) {
                 update.run();
             }
         });

@@ -23,8 +23,7 @@ public record QuorumMember(short kraftVersion, Uuid directoryId, SortedMap<Integ
     public SortedMap<Integer, List<Listener>> controllers(Collection<Integer> voters, MetadataImage image) {
         var controllers = new TreeMap<Integer, List<Listener>>();
         voters.forEach(id -> controllers.put(id, configured.getOrDefault(id, List.of())));
-        image.carried()
-                .controllers()
+        image.controllers().all().stream()
                 .filter(controller -> !controller.endPoints().isEmpty())
                 .forEach(controller -> controllers.computeIfPresent(
                         controller.controllerId(), (id, known) -> controller.endPoints().stream()

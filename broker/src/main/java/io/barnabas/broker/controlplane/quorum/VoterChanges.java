@@ -195,7 +195,7 @@ public final class VoterChanges {
     }
 
     private boolean isDirectoryOf(int voter, Uuid directory) {
-        var registered = node.metadata().image().carried().controller(voter);
+        var registered = node.metadata().image().controllers().byId(voter);
         return registered == null || registered.incarnationId().equals(directory);
     }
 

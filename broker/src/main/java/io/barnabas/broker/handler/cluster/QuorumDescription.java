@@ -123,9 +123,7 @@ public final class QuorumDescription implements ControllerCall<DescribeQuorumReq
     }
 
     private Uuid directoryOf(int controller) {
-        return cluster.image()
-                .carried()
-                .controllers()
+        return cluster.image().controllers().all().stream()
                 .filter(registered -> registered.controllerId() == controller)
                 .map(RegisterControllerRecord::incarnationId)
                 .findFirst()

@@ -82,7 +82,7 @@ final class AdoptionObstacles {
     }
 
     private void checkAcls() {
-        if (UnenforcedSecurity.reliesOnNoAcls(config) && image.carried().hasAcls()) {
+        if (UnenforcedSecurity.reliesOnNoAcls(config) && !image.acls().isEmpty()) {
             found.add("The cluster has ACLs, which this version keeps but cannot enforce. "
                     + UnenforcedSecurity.HOW_TO_GO_ON);
         }

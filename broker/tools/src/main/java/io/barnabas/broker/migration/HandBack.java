@@ -136,7 +136,7 @@ public final class HandBack implements Closeable {
 
     private void requireReadable() throws IOException {
         var written = KafkaMetadata.read(folders.kafkas()).image();
-        if (!topics(written).equals(topics(image)) || !written.carried().equals(image.carried())) {
+        if (!topics(written).equals(topics(image)) || !written.security().equals(image.security())) {
             throw new IOException("The metadata written to " + folders.kafkas()
                     + " cannot be read back correctly. The data still belong to Barnabas.");
         }
