@@ -31,10 +31,20 @@ public final class BrokerPair implements AutoCloseable {
     }
 
     public static BrokerPair started(Path home, SetUp setUp, Map<String, String> settings) {
+        return started(home, setUp, settings, Extras.NONE);
+    }
+
+    public static BrokerPair started(Path home, SetUp setUp, Map<String, String> settings, Extras extras) {
         var product = Product.valueOf(System.getProperty("peer", "BARNABAS"));
         var theirs = CompletableFuture.supplyAsync(
-                () -> started(Product.APACHE_KAFKA, home.resolve("kafka"), setUp, settings), THREADS);
-        var ours = started(product, home.resolve("peer"), setUp, settings);
+                () -> started(Product.APACHE_KAFKA, home.resolve("kafka"), setUp, settings, extras), THREADS);
+        ChildCluster ours;
+        try {
+            ours = started(product, home.resolve("peer"), setUp, settings, extras);
+        } catch (RuntimeException e) {
+            theirs.join().close();
+            throw e;
+        }
         try {
             return new BrokerPair(theirs.join(), ours);
         } catch (CompletionException e) {
@@ -43,9 +53,10 @@ public final class BrokerPair implements AutoCloseable {
         }
     }
 
-    private static ChildCluster started(Product product, Path home, SetUp setUp, Map<String, String> settings) {
+    private static ChildCluster started(
+            Product product, Path home, SetUp setUp, Map<String, String> settings, Extras extras) {
         try {
-            return ChildCluster.started(setUp.prepare(product, home, settings));
+            return ChildCluster.started(setUp.prepare(product, home, settings, extras));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

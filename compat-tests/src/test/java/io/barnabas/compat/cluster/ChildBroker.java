@@ -7,16 +7,23 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
+import io.barnabas.broker.client.security.KeyStores;
+import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.storage.testing.FreePorts;
 
 /**
@@ -42,6 +49,9 @@ public final class ChildBroker implements AutoCloseable {
     private final List<String> jvmOptions;
     private final int port;
     private final int controllerPort;
+    /** By name. */
+    private final Map<String, InetSocketAddress> listeners = new LinkedHashMap<>();
+
     private final List<String> launcher = new ArrayList<>();
     private boolean keepsLog;
     private Path distribution;
@@ -82,6 +92,8 @@ public final class ChildBroker implements AutoCloseable {
         var ports = FreePorts.take(2);
         port = ports.get(0);
         controllerPort = ports.get(1);
+        listeners.put("PLAINTEXT", InetSocketAddress.createUnresolved("127.0.0.1", port));
+        listeners.put("CONTROLLER", InetSocketAddress.createUnresolved("127.0.0.1", controllerPort));
     }
 
     private ChildBroker(ChildBroker before, Product product) throws IOException {
@@ -90,6 +102,7 @@ public final class ChildBroker implements AutoCloseable {
         jvmOptions = before.jvmOptions;
         port = before.port;
         controllerPort = before.controllerPort;
+        listeners.putAll(before.listeners);
         properties.putAll(before.properties);
         properties.putAll(product.properties());
         writeConfigFile();
@@ -177,6 +190,41 @@ public final class ChildBroker implements AutoCloseable {
         return cluster;
     }
 
+    /** Adds listeners with free ports, or gives an existing one another protocol. */
+    void listen(List<Extras.Listener> extra, boolean namesInterBrokerListener) {
+        if (extra.isEmpty()) {
+            return;
+        }
+        var protocols = new LinkedHashMap<>(Map.of("PLAINTEXT", "PLAINTEXT", "CONTROLLER", "PLAINTEXT"));
+        for (var listener : extra) {
+            var name = listener.name();
+            protocols.put(name, listener.protocol());
+            boolean isNew = !listeners.containsKey(name);
+            int number = isNew ? FreePorts.take(1).get(0) : port(name);
+            listeners.put(name, InetSocketAddress.createUnresolved(listener.host(), number));
+            if (isNew && isBroker()) {
+                properties.merge("listeners", "," + name + "://127.0.0.1:" + number, String::concat);
+            }
+        }
+        properties.put("listener.security.protocol.map", join(protocols.keySet(), n -> n + ":" + protocols.get(n)));
+        if (isBroker()) {
+            var ofBroker = new ArrayList<>(listeners.keySet());
+            ofBroker.remove("CONTROLLER");
+            properties.put("advertised.listeners", join(ofBroker, name -> name + "://" + bootstrapServers(name)));
+            if (namesInterBrokerListener) {
+                properties.put("inter.broker.listener.name", "PLAINTEXT");
+            }
+        }
+    }
+
+    private static String join(Collection<String> names, UnaryOperator<String> entry) {
+        return names.stream().map(entry).collect(Collectors.joining(","));
+    }
+
+    private boolean isBroker() {
+        return !Role.CONTROLLER.processRoles().equals(properties.get("process.roles"));
+    }
+
     /** Changes the configuration, from the next start on. */
     public void configure(Map<String, String> overrides) throws IOException {
         properties.putAll(overrides);
@@ -188,7 +236,7 @@ public final class ChildBroker implements AutoCloseable {
             Files.createDirectories(dir);
         }
         List<String> lines = new ArrayList<>();
-        properties.forEach((key, value) -> lines.add(key + "=" + value));
+        properties.forEach((key, value) -> lines.add(key + "=" + value.replace("\\", "\\\\").replace("\n", "\\n")));
         Files.write(configFile(), lines);
     }
 
@@ -222,6 +270,11 @@ public final class ChildBroker implements AutoCloseable {
         return port;
     }
 
+    /** The port of one of the listeners of {@link Extras}. */
+    public int port(String listener) {
+        return listeners.get(listener).getPort();
+    }
+
     /** The port of the controller listener; that of the first separate controller if this node is only a broker. */
     public int controllerPort() {
         return controller.controllerPort;
@@ -229,6 +282,11 @@ public final class ChildBroker implements AutoCloseable {
 
     public String bootstrapServers() {
         return "127.0.0.1:" + port;
+    }
+
+    /** The address of one of the listeners of {@link Extras}. */
+    public String bootstrapServers(String listener) {
+        return listeners.get(listener).getHostString() + ":" + port(listener);
     }
 
     /** The first data directory. */
@@ -370,8 +428,8 @@ public final class ChildBroker implements AutoCloseable {
 
     /** Whether the broker responds to an ApiVersions request. Its port may be open before it does. */
     private boolean answers() {
-        int asked = Role.CONTROLLER.processRoles().equals(properties.get("process.roles")) ? controllerPort : port;
-        try (Socket socket = new Socket()) {
+        int asked = isBroker() ? port : controllerPort;
+        try (Socket socket = socketFor(isBroker() ? "PLAINTEXT" : "CONTROLLER")) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), asked), 500);
             socket.setSoTimeout(5_000);
             ByteBuffer request =
@@ -381,6 +439,22 @@ public final class ChildBroker implements AutoCloseable {
             return socket.getInputStream().readNBytes(4).length == 4;
         } catch (IOException notYet) {
             return false;
+        }
+    }
+
+    /** Under TLS the socket uses the listener's own certificate and truststore, as another node would. */
+    private Socket socketFor(String listener) throws IOException {
+        var protocols = properties.getOrDefault("listener.security.protocol.map", "");
+        if (!protocols.matches("(.*,)?" + listener + ":(SASL_)?SSL(,.*)?")) {
+            return new Socket();
+        }
+        var settings = SecuritySettings.of(properties).ofListener(listener);
+        try {
+            var context = SSLContext.getInstance("TLS");
+            context.init(KeyStores.keyManagers(settings), KeyStores.trustManagers(settings), null);
+            return context.getSocketFactory().createSocket();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -65,6 +65,11 @@ public final class ChildCluster implements AutoCloseable {
         return nodes.stream().map(ChildBroker::bootstrapServers).collect(Collectors.joining(","));
     }
 
+    /** The addresses of all nodes on one of the listeners of {@link Extras}. */
+    public String bootstrapServers(String listener) {
+        return nodes.stream().map(node -> node.bootstrapServers(listener)).collect(Collectors.joining(","));
+    }
+
     /** Whether every partition, including those of internal topics, has three replicas in sync. */
     public boolean isInSync(Admin admin) throws ExecutionException, InterruptedException {
         var options = new ListTopicsOptions().listInternal(true);

@@ -52,15 +52,8 @@ public enum Product {
         }
 
         @Override
-        public void format(Path configFile, String release) throws IOException {
-            var arguments = new ArrayList<>(
-                    List.of("format", "--ignore-formatted", "-t", CLUSTER_ID, "-c", configFile.toString()));
-            if (!Files.readString(configFile).contains("controller.quorum.voters")) {
-                arguments.add("--standalone");
-            }
-            if (release != null) {
-                arguments.addAll(List.of("--release-version", release));
-            }
+        public void format(Path configFile, String release, List<String> scramUsers) throws IOException {
+            var arguments = formatArguments(configFile, release, scramUsers);
             int status = StorageTool.execute(
                     arguments.toArray(String[]::new), new java.io.PrintStream(java.io.OutputStream.nullOutputStream()));
             if (status != 0) {
@@ -76,7 +69,8 @@ public enum Product {
         @Override
         void format(Path configFile, List<Path> dataDirs) throws IOException {
             if (KAFKA_HOME != null) {
-                formatAsReleaseDoes(configFile);
+                formatInOwnJvm(
+                        "kafka.tools.StorageTool", List.of("format", "-t", CLUSTER_ID, "-c", configFile.toString()));
                 return;
             }
             Formatter formatter = new Formatter()
@@ -93,31 +87,6 @@ public enum Product {
                 formatter.run();
             } catch (Exception e) {
                 throw new IOException("Apache Kafka could not format " + dataDirs, e);
-            }
-        }
-
-        private void formatAsReleaseDoes(Path configFile) throws IOException {
-            var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            var format = new ProcessBuilder(
-                            java,
-                            "-cp",
-                            classPath(false),
-                            "kafka.tools.StorageTool",
-                            "format",
-                            "-t",
-                            CLUSTER_ID,
-                            "-c",
-                            configFile.toString())
-                    .redirectErrorStream(true)
-                    .start();
-            var output = new String(format.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            try {
-                if (format.waitFor() != 0) {
-                    throw new IOException("Apache Kafka in " + KAFKA_HOME + " could not format: " + output);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException(e);
             }
         }
     },
@@ -197,6 +166,15 @@ public enum Product {
      * @param release the release whose feature levels a new cluster starts with; null for the latest
      */
     public void format(Path configFile, String release) throws IOException {
+        format(configFile, release, List.of());
+    }
+
+    /** Also creates users, from values of {@code --add-scram}. */
+    public void format(Path configFile, String release, List<String> scramUsers) throws IOException {
+        if (!scramUsers.isEmpty()) {
+            formatInOwnJvm("io.barnabas.broker.tool.StorageTool", formatArguments(configFile, release, scramUsers));
+            return;
+        }
         var config = BrokerConfig.load(configFile, Map.of());
         boolean isAlone = config.isBroker()
                 && config.isController()
@@ -216,6 +194,36 @@ public enum Product {
     /** Like the other {@code format}, for the latest release. */
     public void format(Path configFile) throws IOException {
         format(configFile, (String) null);
+    }
+
+    private static List<String> formatArguments(Path configFile, String release, List<String> scramUsers)
+            throws IOException {
+        var arguments =
+                new ArrayList<>(List.of("format", "--ignore-formatted", "-t", CLUSTER_ID, "-c", configFile.toString()));
+        if (!Files.readString(configFile).contains("controller.quorum.voters")) {
+            arguments.add("--standalone");
+        }
+        if (release != null) {
+            arguments.addAll(List.of("--release-version", release));
+        }
+        scramUsers.forEach(user -> arguments.addAll(List.of("--add-scram", user)));
+        return arguments;
+    }
+
+    void formatInOwnJvm(String tool, List<String> arguments) throws IOException {
+        var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        var command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath(false), tool));
+        command.addAll(arguments);
+        var format = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var output = new String(format.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            if (format.waitFor() != 0) {
+                throw new IOException(this + " could not format: " + output);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
     }
 
     String classPath(boolean keepsLog) {

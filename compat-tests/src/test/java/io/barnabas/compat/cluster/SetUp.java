@@ -2,7 +2,6 @@ package io.barnabas.compat.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -19,17 +18,12 @@ public enum SetUp {
     LEVELS_OF_3_9;
 
     /** Returns the nodes, ready to start. */
-    List<ChildBroker> prepare(Product product, Path home, Map<String, String> settings) throws IOException {
-        if (this == ONE_NODE) {
+    List<ChildBroker> prepare(Product product, Path home, Map<String, String> settings, Extras extras)
+            throws IOException {
+        if (this == ONE_NODE && extras.equals(Extras.NONE)) {
             return List.of(new ChildBroker(product, home, settings, ChildBroker.FOR_LITTLE_WORK));
         }
         var roles = this == SEPARATE_CONTROLLER ? List.of(Role.BROKER, Role.CONTROLLER) : List.of(Role.BOTH);
-        var all = new HashMap<>(ChildBroker.FOR_ONE_BROKER);
-        all.putAll(settings);
-        var nodes = ChildBroker.unformatted(product, home, roles, all, ChildBroker.FOR_LITTLE_WORK);
-        for (var node : nodes) {
-            product.format(node.configFile(), this == LEVELS_OF_3_9 ? "3.9" : null);
-        }
-        return nodes;
+        return extras.prepare(product, home, roles, this == LEVELS_OF_3_9 ? "3.9" : null, settings);
     }
 }

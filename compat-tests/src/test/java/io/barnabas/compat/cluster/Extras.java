@@ -1,0 +1,66 @@
+package io.barnabas.compat.cluster;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What a secured cluster needs besides settings: listeners on free ports, options of the JVM, and first users.
+ *
+ * @param scramUsers values of {@code format --add-scram}
+ */
+public record Extras(List<Listener> listeners, List<String> jvmOptions, List<String> scramUsers) {
+    public static final Extras NONE = new Extras(List.of(), List.of(), List.of());
+
+    /** A listener on 127.0.0.1 that is advertised with this host name. */
+    public record Listener(String name, String protocol, String host) {}
+
+    /**
+     * Adds a listener to every broker; {@link ChildBroker#bootstrapServers(String)} returns its address. The listeners
+     * named PLAINTEXT (between brokers) and CONTROLLER exist anyway, and only get the protocol.
+     */
+    public Extras withListener(String name, String protocol) {
+        return withListener(name, protocol, "127.0.0.1");
+    }
+
+    public Extras withListener(String name, String protocol, String host) {
+        return new Extras(plus(listeners, new Listener(name, protocol, host)), jvmOptions, scramUsers);
+    }
+
+    /** Adds an option, which must not contain blanks. */
+    public Extras withJvmOption(String option) {
+        return new Extras(listeners, plus(jvmOptions, option), scramUsers);
+    }
+
+    public Extras withScramUser(String mechanism, String name, String password) {
+        var user = mechanism + "=[name=" + name + ",password=" + password + "]";
+        return new Extras(listeners, jvmOptions, plus(scramUsers, user));
+    }
+
+    /**
+     * Returns nodes with the ids 1, 2 and so on, ready for {@link ChildCluster#started(List)}.
+     *
+     * @param release whose feature levels the cluster begins with; null for the latest
+     */
+    public List<ChildBroker> prepare(
+            Product product, Path home, List<Role> roles, String release, Map<String, String> settings)
+            throws IOException {
+        var options = Stream.concat(ChildBroker.FOR_LITTLE_WORK.stream(), jvmOptions.stream())
+                .toList();
+        var nodes = ChildBroker.unformatted(product, home, roles, Map.of(), options);
+        boolean hasOneBroker = roles.stream().filter(role -> role != Role.CONTROLLER).count() == 1;
+        for (var node : nodes) {
+            node.configure(hasOneBroker ? ChildBroker.FOR_ONE_BROKER : Map.of());
+            node.listen(listeners, !settings.containsKey("security.inter.broker.protocol"));
+            node.configure(settings);
+            product.format(node.configFile(), release, scramUsers);
+        }
+        return nodes;
+    }
+
+    private static <T> List<T> plus(List<T> list, T last) {
+        return Stream.concat(list.stream(), Stream.of(last)).toList();
+    }
+}
