@@ -1,0 +1,92 @@
+package io.barnabas.broker.client.acl;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.regex.Pattern;
+
+/**
+ * The address of a client, prepared for comparisons with ACLs. The host of an ACL matches if its key is a prefix of the
+ * client's key. That key consists of the size of the address, one character for each of its bits, and its text.
+ */
+public final class Host {
+    private static final Pattern IPV4 = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
+    private static final Pattern PREFIX_LENGTH = Pattern.compile("\\+?0*\\d{1,3}");
+    /** No client's key begins like this. */
+    private static final String OF_NOBODY = "-";
+
+    private final String text;
+    private final String key;
+
+    public Host(InetAddress address) {
+        text = address.getHostAddress();
+        key = keyOfAddress(address.getAddress(), text);
+    }
+
+    String key() {
+        return key;
+    }
+
+    /** The key for the host of an ACL. As in Kafka, a name or another spelling of an address matches no client. */
+    static String keyOfRule(String host) {
+        if (host.equals("*")) {
+            return "";
+        }
+        int slash = host.indexOf('/');
+        byte[] address = parse(slash < 0 ? host : host.substring(0, slash));
+        if (address.length == 0) {
+            return OF_NOBODY;
+        }
+        if (slash < 0) {
+            return keyOfAddress(address, host);
+        }
+        var length = host.substring(slash + 1);
+        int bits = PREFIX_LENGTH.matcher(length).matches() ? Integer.parseInt(length) : Integer.MAX_VALUE;
+        return bits > address.length * Byte.SIZE ? OF_NOBODY : keyOfNetwork(address, bits);
+    }
+
+    private static String keyOfAddress(byte[] address, String text) {
+        return keyOfNetwork(address, address.length * Byte.SIZE) + text + '/';
+    }
+
+    private static String keyOfNetwork(byte[] address, int bits) {
+        var key = new StringBuilder().append((char) address.length);
+        for (int i = 0; i < bits; i++) {
+            key.append((address[i / Byte.SIZE] >> (Byte.SIZE - 1 - i % Byte.SIZE)) & 1);
+        }
+        return key.toString();
+    }
+
+    /** The bytes of an address; none if the text is something else. Never asks a name server. */
+    private static byte[] parse(String text) {
+        if (text.contains(":")) {
+            var bare = text.replaceAll("^\\[|%.*|]$", "");
+            try {
+                // In brackets, the JDK accepts only an address.
+                return InetAddress.getByName("[" + bare + "]") instanceof Inet6Address six
+                        ? six.getAddress()
+                        : new byte[0];
+            } catch (UnknownHostException e) {
+                return new byte[0];
+            }
+        }
+        var parts = IPV4.matcher(text);
+        if (!parts.matches()) {
+            return new byte[0];
+        }
+        var address = new byte[parts.groupCount()];
+        for (int i = 0; i < address.length; i++) {
+            int part = Integer.parseInt(parts.group(i + 1));
+            if (part > 255) {
+                return new byte[0];
+            }
+            address[i] = (byte) part;
+        }
+        return address;
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}
