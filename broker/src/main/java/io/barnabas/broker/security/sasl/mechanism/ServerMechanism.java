@@ -1,4 +1,4 @@
-package io.barnabas.broker.security.sasl;
+package io.barnabas.broker.security.sasl.mechanism;
 
 import java.nio.ByteBuffer;
 
