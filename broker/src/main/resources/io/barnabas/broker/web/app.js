@@ -1,8 +1,10 @@
 import {broker, brokerList} from './brokers.js';
 import {element, fill} from './elements.js';
 import {group, groupList} from './groups.js';
+import {loginForm, visitor} from './login.js';
 import {overview} from './overview.js';
 import {place} from './place.js';
+import {forget, session} from './session.js';
 import {topic, topicList} from './topics.js';
 import {history, measure} from './traffic.js';
 
@@ -19,8 +21,10 @@ const content = document.getElementById('content');
 const state = document.getElementById('state');
 let view = null;
 let timer = null;
+let awaitsLogin = false;
 
 function open() {
+  awaitsLogin = false;
   const [part, name] = place().parts;
   const views = VIEWS[part] ?? [overview];
   view = name !== undefined && views[1] ? views[1](name) : views[0]();
@@ -35,17 +39,30 @@ async function refresh(shown) {
   clearTimeout(timer);
   const began = performance.now();
   try {
-    if (!document.hidden) {
+    if (!document.hidden && !awaitsLogin) {
       await shown.refresh();
       tell(null);
     }
   } catch (error) {
-    if (shown === view) {
-      error.status === 404 ? fill(content, element('h1', {}, shown.title), element('p.notice.warning', {}, error.message)) : tell(error);
+    if (error.status === 401) {
+      askForLogin(error.accepts);
+    } else if (shown === view) {
+      error.status === 404 || error.accepts ? fill(content, element('h1', {}, shown.title), element('p.notice.warning', {}, error.message)) : tell(error);
     }
   }
   if (shown === view) {
     timer = setTimeout(() => refresh(shown), Math.max(shown.everyMs, 2 * (performance.now() - began)));
+  }
+}
+
+function askForLogin(accepts) {
+  if (session()) {
+    forget();
+  } else if (!awaitsLogin) {
+    awaitsLogin = true;
+    fill(state);
+    fill(content, loginForm(accepts));
+    content.querySelector('input').focus();
   }
 }
 
@@ -58,7 +75,7 @@ function tell(error) {
 async function measureForever() {
   const began = performance.now();
   try {
-    if (!document.hidden) {
+    if (!document.hidden && !awaitsLogin) {
       await measure();
       view?.measured?.();
     }
@@ -74,5 +91,6 @@ addEventListener('hashchange', () => {
   scrollTo(0, 0);
 });
 document.addEventListener('visibilitychange', () => document.hidden || refresh(view));
+state.after(visitor() ?? '');
 // The first view comes first: measuring a large cluster takes a while.
 open().then(measureForever);

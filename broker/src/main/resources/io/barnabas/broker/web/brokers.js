@@ -40,7 +40,7 @@ function card(broker, cluster) {
     'Version': broker.version ?? '–',
     'Runs for': duration(broker.upMs),
     'Rack': broker.rack,
-    'Replicas': broker.answers ? broker.logDirs.reduce((sum, dir) => sum + dir.replicas, 0) : '–',
+    'Replicas': broker.answers && !cluster.restricted ? broker.logDirs.reduce((sum, dir) => sum + dir.replicas, 0) : '–',
   };
   return element('section.card', {},
     element('h2', {}, element('a', {href: link(['brokers', broker.id])}, `Broker ${broker.id}`), ' ', state(broker), ' ',

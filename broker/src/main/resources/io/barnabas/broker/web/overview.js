@@ -62,8 +62,8 @@ function summary(cluster, topics) {
   return [
     tile('Brokers', `${running} of ${cluster.brokers.length}`, running === cluster.brokers.length ? 'all running' : 'running', link(['brokers'])),
     tile('Topics', count(visible.length), `with ${counted(sum(visible, 'partitions'), 'partition')}`, link(['topics'])),
-    tile('Records', count(sum(visible, 'records')), `${bytes(sum(visible, 'sizeBytes'))} in the topics`, link(['topics'], {sort: '-Records'})),
-    tile('Disk', bytes(sum(dirs, 'sizeBytes')), `${bytes(leastFree(dirs))} free on the fullest disk`, link(['brokers'])),
+    tile('Records', count(sum(visible, 'records')), cluster.restricted ? 'in the topics that you may see' : `${bytes(sum(visible, 'sizeBytes'))} in the topics`, link(['topics'], {sort: '-Records'})),
+    cluster.restricted ? tile('Disk', '–', 'Sizes and traffic need the right to describe the cluster.', link(['brokers'])) : tile('Disk', bytes(sum(dirs, 'sizeBytes')), `${bytes(leastFree(dirs))} free on the fullest disk`, link(['brokers'])),
   ];
 }
 
@@ -75,7 +75,7 @@ function leastFree(dirs) {
 /** Lists the problems of the cluster, or says that there are none. */
 function attention(cluster, topics) {
   const found = [];
-  if (cluster.controller === null) {
+  if (cluster.controller === null && !cluster.restricted) {
     found.push(['bad', 'No controller is active: topics and settings cannot be changed, and no leaders elected.']);
   }
   for (const broker of cluster.brokers) {

@@ -7,12 +7,14 @@ import {indented} from './json-text.js';
 import {link} from './place.js';
 import {asNumber, bytesOf, hex, hexDump, inline, isBinary, marked, timeOf, transactionOf} from './record-fields.js';
 import {ask} from './server.js';
+import {send, session} from './session.js';
 
 /** @typedef {import('./record-types.js').Field} Field */
 /** @typedef {import('./record-types.js').ShownRecord} ShownRecord */
 /** @typedef {{topic: string, partition: string, offset: string}} Address */
 
 const MAX_DUMP_BYTES = 64 << 10;
+const SAVING_MS = 60_000;
 const CONFIRMATION_MS = 2_000;
 
 /**
@@ -119,7 +121,7 @@ function section(title, field, download, search) {
       element('span.actions', {},
         element('span.forms', {role: 'group', 'aria-label': `Show the ${name} as`}, buttons),
         copyButton(name, field, download),
-        element('a.button', {href: download, download: true, 'aria-label': `Download the ${name}`}, 'Download'))),
+        element('a.button', {href: download, download: true, click: saveInSession, 'aria-label': `Download the ${name}`}, 'Download'))),
     shown, note);
 }
 
@@ -142,9 +144,31 @@ function copyButton(name, field, download) {
   return button;
 }
 
+/**
+ * A browser that follows a link does not send the session, so the page gets the bytes itself.
+ *
+ * @param {Event} event
+ */
+async function saveInSession(event) {
+  if (!session()) {
+    return;
+  }
+  event.preventDefault();
+  const link = /** @type {HTMLAnchorElement} */ (event.currentTarget);
+  const answer = await send(link.href);
+  if (!answer.ok) {
+    fill(link, `Not saved: ${(await answer.json()).error}`);
+    return;
+  }
+  const name = /filename="(.*)"/.exec(answer.headers.get('Content-Disposition') ?? '')?.[1] ?? '';
+  const bytesInMemory = URL.createObjectURL(await answer.blob());
+  element('a', {href: bytesInMemory, download: name}).click();
+  setTimeout(() => URL.revokeObjectURL(bytesInMemory), SAVING_MS);
+}
+
 /** @param {string} download */
 async function whole(download) {
-  const answer = await fetch(download);
+  const answer = await send(download);
   if (!answer.ok) {
     throw new Error((await answer.json()).error);
   }
@@ -177,7 +201,7 @@ function headers(address, record, search) {
     element('dl', {tabindex: 0}, record.headers.map(({name, value}, index) => [
       element('dt', {}, inline(name, search, 'whole'), name.cut ? [' ', badge('cut', 'warning')] : null),
       element('dd', {}, inline(value, search, 'whole'), value?.cut ? [' ', badge('cut', 'warning'), ' ',
-        element('a', {href: downloadOf({...address, part: 'header', index: String(index)}), download: true}, `Download ${bytes(value.sizeBytes)}`)] : null),
+        element('a', {href: downloadOf({...address, part: 'header', index: String(index)}), download: true, click: saveInSession}, `Download ${bytes(value.sizeBytes)}`)] : null),
     ])),
     record.moreHeaders > 0 ? element('p.cut', {}, `Not shown: ${counted(record.moreHeaders, 'more header')}.`) : null);
 }
