@@ -38,6 +38,7 @@
         <include>operations.md</include>
         <include>performance.md</include>
         <include>recovery.md</include>
+        <include>security.md</include>
         <include>tools.md</include>
         <include>web-page.md</include>
         <include>images/web-page*.png</include>

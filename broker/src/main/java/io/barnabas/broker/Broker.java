@@ -216,15 +216,9 @@ public final class Broker implements AutoCloseable {
     private void startControlPlane(ControlPlane controllers, NodeIdentity identity) throws IOException {
         status.starting("waits until a controller is active, for which more than half of them must run");
         controllers.start(identity, onFatal);
-        if (UnenforcedSecurity.reliesOnNoAcls(config)
-                && !controllers.metadata().image().acls().isEmpty()) {
-            throw new ConfigException(
-                    "authorizer.class.name is set and the metadata has ACLs, which this version cannot enforce. "
-                            + UnenforcedSecurity.HOW_TO_GO_ON);
-        }
     }
 
-    /** @throws ConfigException if the configuration has security settings that this version does not enforce */
+    /** @throws ConfigException if the configuration has security settings that Barnabas cannot enforce */
     public static void refuseUnsupported(BrokerConfig config) {
         UnenforcedSecurity.refusal(config).ifPresent(reason -> {
             throw new ConfigException(reason);

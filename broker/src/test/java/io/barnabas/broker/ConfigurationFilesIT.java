@@ -52,10 +52,12 @@ class ConfigurationFilesIT {
     }
 
     @Test
-    void anAuthorizerThatRestrictsClientsPreventsTheStart() {
-        var refusal = assertThrows(ConfigException.class, () -> start("authorizer", Map.of()));
+    void anAuthorizerThatCannotBeLoadedPreventsTheStart() {
+        var own = "org.example.Authorizer";
+        var refusal =
+                assertThrows(ConfigException.class, () -> start("authorizer", Map.of("authorizer.class.name", own)));
         assertTrue(refusal.getMessage().contains("authorizer.class.name"), refusal::getMessage);
-        start("authorizer", Map.of("allow.unenforced.security.settings", "true"))
+        start("authorizer", Map.of("authorizer.class.name", own, "allow.unenforced.security.settings", "true"))
                 .close();
     }
 

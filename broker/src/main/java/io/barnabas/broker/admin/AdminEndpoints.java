@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.network.ListenFailure;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.AdminEndpoint;
@@ -50,7 +50,7 @@ public final class AdminEndpoints implements AutoCloseable {
      * @param readyz see {@link Health#readyz}
      */
     public static AdminEndpoints open(
-            List<HostPort> listeners,
+            List<AdminListener> listeners,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
@@ -85,7 +85,7 @@ public final class AdminEndpoints implements AutoCloseable {
                 () -> serving.getAsBoolean() ? STATE_RUNNING : STATE_STOPPING);
     }
 
-    private void openAll(List<HostPort> listeners) {
+    private void openAll(List<AdminListener> listeners) {
         try {
             listeners.forEach(this::open);
         } finally {
@@ -93,17 +93,16 @@ public final class AdminEndpoints implements AutoCloseable {
         }
     }
 
-    private void open(HostPort listener) {
+    private void open(AdminListener listener) {
+        var address = listener.address();
         try {
-            var endpoint = AdminEndpoint.open(listener.host(), listener.port(), telemetry, healthz, readyz, pages);
-            LOG.info(
-                    "The web page, /metrics, /healthz and /readyz are at http://{}",
-                    new HostPort(listener.host(), endpoint.port()));
+            var endpoint = AdminEndpoint.open(address.host(), address.port(), telemetry, healthz, readyz, pages);
+            LOG.info("The web page, /metrics, /healthz and /readyz are at {}", listener.url(endpoint.port()));
             opened.add(endpoint);
         } catch (IOException e) {
             LOG.warn(
                     "The broker runs without its web page, /metrics, /healthz and /readyz. {}",
-                    ListenFailure.explain("admin.listeners", listener.host(), listener.port(), e));
+                    ListenFailure.explain("admin.listeners", address.host(), address.port(), e));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,13 +31,16 @@ public final class BrokerConfig {
 
     private final ConfigLayers layers;
     private final Listeners listeners;
+    private final List<String> unresolved;
 
-    private BrokerConfig(ConfigLayers layers) {
+    private BrokerConfig(ConfigLayers layers, List<String> unresolved) {
+        this.unresolved = unresolved;
         this.layers = layers;
         this.listeners = Listeners.of(this);
     }
 
     private BrokerConfig(ConfigLayers layers, Listeners listeners) {
+        this.unresolved = List.of();
         this.layers = layers;
         this.listeners = listeners;
     }
@@ -56,16 +60,24 @@ public final class BrokerConfig {
     }
 
     /** @throws ConfigException if a value is of the wrong type, out of range or contradicts another */
-    public static BrokerConfig of(Map<String, String> values) {
+    public static BrokerConfig of(Map<String, String> written) {
+        var resolved = ConfigProviders.resolve(written, System.getenv());
+        var values = resolved.values();
         var completed = new HashMap<>(values);
         if (values.containsKey("node.id")) {
             completed.putIfAbsent("broker.id", values.get("node.id"));
         } else if (values.containsKey("broker.id")) {
             completed.put("node.id", values.get("broker.id"));
         }
-        ConfigChecks.checkValues(values, completed.keySet());
+        try {
+            ConfigChecks.checkValues(values, completed.keySet());
+        } catch (ConfigException e) {
+            throw resolved.failures().isEmpty()
+                    ? e
+                    : new ConfigException(String.join(" ", resolved.failures()) + " " + e.getMessage());
+        }
         var layers = new ConfigLayers(Map.of(), Map.of(), completed);
-        var config = new BrokerConfig(layers);
+        var config = new BrokerConfig(layers, resolved.failures());
         ConfigChecks.checkTogether(config);
         return config;
     }
@@ -78,11 +90,6 @@ public final class BrokerConfig {
      */
     public BrokerConfig withDynamic(Map<String, String> ofCluster, Map<String, String> ofBroker) {
         return new BrokerConfig(new ConfigLayers(ofBroker, ofCluster, layers.ofFile()), listeners);
-    }
-
-    /** The keys {@code ssl.*} and {@code sasl.*} as one listener sees them. */
-    public SecuritySettings securityOf(String listenerName) {
-        return SecuritySettings.of(layers().all()).ofListener(listenerName);
     }
 
     public ConfigLayers layers() {
@@ -100,7 +107,8 @@ public final class BrokerConfig {
             warnings.add(
                     "broker.heartbeat.interval.ms is more than half of broker.session.timeout.ms, so the controller may fence brokers that are alive.");
         }
-        listeners.warning().ifPresent(warnings::add);
+        warnings.addAll(unresolved);
+        warnings.addAll(SecurityWarnings.of(this));
         return warnings;
     }
 
@@ -265,8 +273,46 @@ public final class BrokerConfig {
     }
 
     /** The addresses that serve /metrics, /healthz and /readyz; may be empty. */
-    public List<HostPort> adminListeners() {
-        return list("admin.listeners").stream().map(HostPort::parse).toList();
+    public List<AdminListener> adminListeners() {
+        return list("admin.listeners").stream().map(AdminListener::parse).toList();
+    }
+
+    // ---- security ----
+
+    /** The keys {@code ssl.*} and {@code sasl.*} as one listener sees them. */
+    public SecuritySettings securityOf(String listenerName) {
+        return SecuritySettings.of(layers().all()).ofListener(listenerName);
+    }
+
+    public boolean enforcesAcls() {
+        return !text("authorizer.class.name").orElse("").isEmpty() && !booleanValue(UnenforcedSecurity.ACCEPTED);
+    }
+
+    /** Whether this node has TLS, SASL or ACLs. */
+    public boolean isSecured() {
+        return enforcesAcls() || !isAllPlaintext();
+    }
+
+    /** Whether all clients of this node are User:ANONYMOUS. */
+    public boolean isAllPlaintext() {
+        return listeners().stream().allMatch(listener -> listener.protocol() == SecurityProtocol.PLAINTEXT);
+    }
+
+    /** The listener of the brokers through which the web page reads, if the operator has chosen one. */
+    public Optional<String> pageListenerName() {
+        return text("admin.page.listener.name")
+                .filter(name -> !name.isEmpty())
+                .map(name -> name.toUpperCase(Locale.ROOT));
+    }
+
+    /** The bearer token that /metrics requires. */
+    public Optional<String> metricsToken() {
+        return text("admin.metrics.token").filter(token -> !token.isEmpty());
+    }
+
+    /** A sentence for each variable of a config provider that has no value, and stands in its key as it was written. */
+    List<String> unresolved() {
+        return unresolved;
     }
 
     // ---- directories ----

@@ -5,15 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-
-import io.barnabas.broker.client.HostPort;
 
 /** Checks a whole server.properties, and collects the warnings for its author. */
 final class ConfigChecks {
     static final String EXAMPLE = "config/server.properties shows what a node needs.";
 
     private static final List<String> REQUIRED = List.of("process.roles", "node.id", "controller.listener.names");
+
+    /** Such a line may belong to a private key, so it must not get into the log. */
+    private static final Pattern LINE_OF_PEM = Pattern.compile("[A-Za-z0-9+/]{20,}");
 
     private ConfigChecks() {}
 
@@ -30,13 +32,6 @@ final class ConfigChecks {
         }
         for (var entry : new TreeMap<>(values).entrySet()) {
             ConfigTable.BROKER.find(entry.getKey()).ifPresent(definition -> definition.parse(entry.getValue()));
-        }
-        if (values.containsKey("admin.listeners")) {
-            for (var text : values.get("admin.listeners").split("\\s*,\\s*")) {
-                require(
-                        text.isEmpty() || HostPort.parse(text) != null,
-                        "Invalid value " + text + " for configuration admin.listeners: Expected host:port");
-            }
         }
     }
 
@@ -102,6 +97,7 @@ final class ConfigChecks {
                     "The listeners config must only contain KRaft controller listeners from controller.listener.names"
                             + " when process.roles=controller");
         }
+        checkAdmin(config);
         DefaultsOfTopics.check(config);
         GroupRanges.check(config);
         var cleaners = config.intValue("log.cleaner.threads");
@@ -154,6 +150,18 @@ final class ConfigChecks {
         }
     }
 
+    private static void checkAdmin(BrokerConfig config) {
+        config.list("admin.listeners").forEach(AdminListener::parse);
+        config.pageListenerName()
+                .ifPresent(name -> require(
+                        config.securityProtocol(name) != null
+                                && (!config.isBroker()
+                                        || config.advertisedListeners().stream().anyMatch(listener -> listener.name()
+                                                .equals(name))),
+                        "admin.page.listener.name must be an advertised listener of the brokers that is in"
+                                + " listener.security.protocol.map, but is " + name + "."));
+    }
+
     private static void checkCordoned(BrokerConfig config) {
         var cordoned = config.list("cordoned.log.dirs");
         if (cordoned.contains("*")) {
@@ -174,10 +182,13 @@ final class ConfigChecks {
             var name = entry.getKey();
             var base = ConfigSynonyms.listenerBase(name);
             var known = ConfigTable.BROKER.find(base == null ? name : base);
-            if (UnenforcedSecurity.isKeyOfAuthorizer(name)) {
+            if (ConfigProviders.isKeyOfProvider(name)) {
                 continue;
             }
-            if (known.isEmpty()) {
+            if (known.isEmpty() && LINE_OF_PEM.matcher(name).matches()) {
+                warnings.add("A line of the configuration looks like a part of a key or a certificate, and is ignored."
+                        + " End each line of such a value with a backslash.");
+            } else if (known.isEmpty()) {
                 warnings.add("Unknown configuration " + name
                         + ConfigTable.BROKER
                                 .nearest(name)
@@ -194,7 +205,7 @@ final class ConfigChecks {
         if (!idle.isEmpty()) {
             warnings.add("These settings have no effect in this version: " + String.join(", ", idle));
         }
-        return warnings;
+        return warnings.stream().distinct().toList();
     }
 
     private static String ids(List<QuorumVoter> voters) {

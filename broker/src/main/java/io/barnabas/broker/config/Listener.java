@@ -13,8 +13,8 @@ import io.barnabas.broker.client.HostPort;
  * @param port 0 for any free port
  */
 public record Listener(String name, String host, int port, SecurityProtocol protocol) {
-    /** Whether other machines may reach this listener. */
-    boolean isBeyondLoopback() {
+    /** Whether other machines may reach a listener with this host. */
+    static boolean isBeyondLoopback(String host) {
         try {
             return host.isEmpty() || !InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException e) {

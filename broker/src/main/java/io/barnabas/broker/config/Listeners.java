@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -52,20 +51,6 @@ record Listeners(
                 List.copyOf(advertisedOfController),
                 interBroker(config, protocols),
                 Map.copyOf(protocols));
-    }
-
-    /** A warning that names the listeners that other machines may reach; empty if there are none. */
-    Optional<String> warning() {
-        var open = all.stream()
-                .filter(Listener::isBeyondLoopback)
-                .map(Listener::toString)
-                .toList();
-        if (open.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of("Whoever can connect to " + String.join(" or ", open)
-                + " can read, write and delete everything, because this version has no TLS, no authentication and no ACLs."
-                + " Let only trusted machines connect, for example with a firewall.");
     }
 
     SecurityProtocol protocol(String listenerName) {

@@ -8,77 +8,70 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds settings that restrict clients but that this version does not enforce. A broker that ignored them would serve
- * clients that it should reject. It therefore starts with them only if the operator accepts this. Settings that Kafka
- * also ignores on PLAINTEXT listeners ({@code sasl.*}, {@code ssl.*}, {@code delegation.token.*}) do not count.
+ * Finds settings that restrict clients through a class of the user, which Barnabas cannot load. A broker that ignored
+ * them would serve clients that it should reject. It therefore starts with them only if the operator accepts this.
  */
 public final class UnenforcedSecurity {
-    /** The key with which an operator accepts that such settings have no effect. */
+    /** The key with which an operator accepts that such settings, and all ACLs, have no effect. */
     public static final String ACCEPTED = "allow.unenforced.security.settings";
 
-    /** The advice that follows a message about ACLs that cannot be enforced. */
-    public static final String HOW_TO_GO_ON =
-            "Remove authorizer.class.name, or set " + ACCEPTED + "=true to run without this protection.";
-
     private static final String AUTHORIZER = "authorizer.class.name";
+    private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     private static final String PRINCIPALS = "principal.builder.class";
-    /** These authorizers read {@link #OPEN_WITHOUT_ACLS}; other authorizers have their own rules. */
-    private static final Set<String> KAFKA_AUTHORIZERS = Set.of(
-            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "kafka.security.authorizer.AclAuthorizer",
-            "kafka.security.auth.SimpleAclAuthorizer");
-
-    private static final String OPEN_WITHOUT_ACLS = "allow.everyone.if.no.acl.found";
-    /** Keys that Kafka's authorizer reads. The table of broker keys does not contain them. */
-    private static final Set<String> OF_AUTHORIZER = Set.of(OPEN_WITHOUT_ACLS, "super.users");
+    /** These authorizers have the rules that Barnabas enforces. */
+    private static final Set<String> KAFKA_AUTHORIZERS =
+            Set.of(STANDARD, "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer");
 
     private UnenforcedSecurity() {}
 
-    /** Returns one sentence that names all such settings; empty if there are none. */
+    /** Says why the node must not start; empty if it may. */
     public static Optional<String> refusal(BrokerConfig config) {
+        if (!config.isAllPlaintext() && !config.unresolved().isEmpty()) {
+            // The text of the variable would be a password that anybody can guess.
+            return Optional.of(String.join(" ", config.unresolved()));
+        }
         var keys = config.booleanValue(ACCEPTED) ? List.<String>of() : of(config);
         return keys.isEmpty()
                 ? Optional.empty()
-                : Optional.of("This version cannot enforce " + String.join(", ", keys)
+                : Optional.of("Barnabas cannot load plugins, so it cannot enforce " + String.join(", ", keys)
                         + ". Remove these settings, or set " + ACCEPTED
-                        + "=true to run without this protection.");
+                        + "=true to run without this protection and without ACLs.");
     }
 
-    /**
-     * Whether the configuration allows clients everything as long as there are no ACLs. The broker cannot create ACLs,
-     * but the metadata may contain some.
-     */
-    public static boolean reliesOnNoAcls(BrokerConfig config) {
-        return !config.booleanValue(ACCEPTED) && !authorizer(config).isEmpty();
-    }
-
-    static boolean isKeyOfAuthorizer(String name) {
-        return OF_AUTHORIZER.contains(name);
+    /** Says what has no effect because the operator has accepted it; empty if there is nothing. */
+    static Optional<String> warning(BrokerConfig config) {
+        if (!config.booleanValue(ACCEPTED)) {
+            return Optional.empty();
+        }
+        var keys = new ArrayList<>(of(config));
+        if (KAFKA_AUTHORIZERS.contains(authorizer(config))) {
+            keys.add(0, AUTHORIZER + " (every client can read, change and delete everything)");
+        }
+        if (blocksAddresses(config)) {
+            keys.add("max.connections.per.ip.overrides (addresses with 0 connections can connect)");
+        }
+        return Optional.of(ACCEPTED + "=true switches off "
+                + (keys.isEmpty() ? "ACLs, if you add an authorizer" : String.join(", ", keys))
+                + ". Barnabas enforces ACLs and limits for addresses if you remove this key.");
     }
 
     /** The settings that are not enforced, each with the consequence of ignoring it. */
     private static List<String> of(BrokerConfig config) {
         var found = new ArrayList<String>();
-        if (!authorizer(config).isEmpty() && !isOpenWithoutAcls(config)) {
-            found.add(AUTHORIZER + " (every client could read, change and delete everything)");
+        if (!authorizer(config).isEmpty() && !KAFKA_AUTHORIZERS.contains(authorizer(config))) {
+            found.add(AUTHORIZER + "=" + authorizer(config) + " (it has the rules of " + STANDARD + " only)");
         }
-        principalBuilders(config).forEach(key -> found.add(key + " (every client would be User:ANONYMOUS)"));
+        principalBuilders(config)
+                .forEach(key -> found.add(key + " (ssl.principal.mapping.rules and"
+                        + " sasl.kerberos.principal.to.local.rules can replace most such classes)"));
         addIfSet(config, "create.topic.policy.class.name", "topics would be created without its check", found);
         addIfSet(config, "alter.config.policy.class.name", "configs would be changed without its check", found);
-        addIfSet(config, "client.quota.callback.class", "no client would have a quota", found);
-        if (blocksAddresses(config)) {
-            found.add("max.connections.per.ip.overrides (addresses with 0 connections could connect)");
-        }
+        addIfSet(config, "client.quota.callback.class", "only the quotas in the metadata would count", found);
         return found;
     }
 
     private static String authorizer(BrokerConfig config) {
         return config.text(AUTHORIZER).orElse("").trim();
-    }
-
-    private static boolean isOpenWithoutAcls(BrokerConfig config) {
-        var text = config.layers().text(OPEN_WITHOUT_ACLS);
-        return KAFKA_AUTHORIZERS.contains(authorizer(config)) && text != null && Boolean.parseBoolean(text.trim());
     }
 
     /** The keys that set a principal builder, for all listeners or for one of the configured listeners. */
@@ -107,5 +100,11 @@ public final class UnenforcedSecurity {
                 || config.text("max.connections.per.ip.overrides").stream()
                         .flatMap(text -> Stream.of(text.split(",")))
                         .anyMatch(entry -> entry.trim().matches(".*:\\s*0+"));
+    }
+
+    public static final String HOW_TO_GO_ON = "";
+
+    public static boolean reliesOnNoAcls(BrokerConfig config) {
+        return false;
     }
 }

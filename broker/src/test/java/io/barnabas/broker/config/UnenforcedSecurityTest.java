@@ -30,12 +30,13 @@ class UnenforcedSecurityTest {
     @Test
     void theMessageNamesEachKeyItsConsequenceAndASolution() {
         assertEquals(
-                "This version cannot enforce authorizer.class.name (every client could read, change and delete everything),"
-                        + " create.topic.policy.class.name (topics would be created without its check). Remove these"
-                        + " settings, or set allow.unenforced.security.settings=true to run without this protection.",
+                "Barnabas cannot load plugins, so it cannot enforce authorizer.class.name=org.example.Own (it has the rules of "
+                        + STANDARD
+                        + " only), create.topic.policy.class.name (topics would be created without its check). Remove these"
+                        + " settings, or set allow.unenforced.security.settings=true to run without this protection and without ACLs.",
                 UnenforcedSecurity.refusal(with(
                                 "authorizer.class.name",
-                                STANDARD,
+                                "org.example.Own",
                                 "create.topic.policy.class.name",
                                 "org.example.Names"))
                         .orElseThrow());
@@ -43,14 +44,12 @@ class UnenforcedSecurityTest {
 
     @ParameterizedTest
     @CsvSource({
-        "authorizer.class.name, " + STANDARD,
         "authorizer.class.name, org.example.Authorizer",
         "principal.builder.class, org.example.Principals",
         "listener.name.plaintext.principal.builder.class, org.example.Principals",
         "create.topic.policy.class.name, org.example.Policy",
         "alter.config.policy.class.name, org.example.Policy",
         "client.quota.callback.class, org.example.Quotas",
-        "max.connections.per.ip.overrides, '10.0.0.1:5,10.0.0.2:0'",
     })
     void unenforcedSettingsAreRefusedUntilTheOperatorAcceptsThem(String key, String value) {
         assertTrue(UnenforcedSecurity.refusal(with(key, value)).orElse("").contains(key), key);
@@ -63,7 +62,9 @@ class UnenforcedSecurityTest {
         "authorizer.class.name, ''",
         "principal.builder.class, org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
         "listener.name.other.principal.builder.class, org.example.Principals",
-        "max.connections.per.ip.overrides, '10.0.0.1:5,10.0.0.2:10'",
+        "max.connections.per.ip.overrides, '10.0.0.1:5,10.0.0.2:0'",
+        "authorizer.class.name, " + STANDARD,
+        "authorizer.class.name, kafka.security.authorizer.AclAuthorizer",
         "super.users, User:admin",
         "allow.everyone.if.no.acl.found, false",
         "sasl.enabled.mechanisms, PLAIN",
@@ -72,14 +73,13 @@ class UnenforcedSecurityTest {
         "delegation.token.secret.key, secret",
         "early.start.listeners, CONTROLLER",
     })
-    void settingsThatKafkaAlsoIgnoresAreAccepted(String key, String value) {
+    void settingsThatAreEnforcedOrThatKafkaIgnoresAreAccepted(String key, String value) {
         assertEquals("", UnenforcedSecurity.refusal(with(key, value)).orElse(""));
     }
 
     @ParameterizedTest
     @CsvSource({
         "listener.name.plaintext.principal.builder.class, org.example.Principals",
-        "max.connections.per.ip.overrides, 10.0.0.2:0",
     })
     void unenforcedSettingsAreAlsoRefusedAtRunTime(String key, String value) {
         var refusal = DynamicConfigs.refusal(with(), Map.of(key, value), true);
@@ -90,12 +90,10 @@ class UnenforcedSecurityTest {
     }
 
     @Test
-    void onlyKafkasAuthorizersMayAllowEverythingWithoutAcls() {
-        var open = "allow.everyone.if.no.acl.found";
-        var standard = with("authorizer.class.name", STANDARD, open, "true");
-        assertEquals("", UnenforcedSecurity.refusal(standard).orElse(""));
-        assertTrue(UnenforcedSecurity.reliesOnNoAcls(standard));
-        assertTrue(UnenforcedSecurity.refusal(with("authorizer.class.name", "org.example.Own", open, "true"))
-                .isPresent());
+    void acceptingUnenforcedSettingsSwitchesTheAclsOffWithAWarning() {
+        assertTrue(with("authorizer.class.name", STANDARD).enforcesAcls());
+        var accepting = with("authorizer.class.name", STANDARD, UnenforcedSecurity.ACCEPTED, "true");
+        assertFalse(accepting.enforcesAcls());
+        assertTrue(accepting.warnings().toString().contains("=true switches off authorizer.class.name"));
     }
 }

@@ -3,18 +3,22 @@ package io.barnabas.compat.cluster;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Configuration keys that only Barnabas has. Tests remove them before they compare responses. */
+/** Configuration keys that only Barnabas has, or that Kafka leaves to its authorizer. Tests remove them before they compare responses. */
 public final class OwnKeys {
     public static final Set<String> NAMES = Set.of(
             "admin.listeners",
+            "admin.metrics.token",
+            "admin.page.listener.name",
             "admin.page.records",
+            "allow.everyone.if.no.acl.found",
             "allow.unenforced.security.settings",
             "cluster.id",
             "durability",
             "fast.failover.enable",
             "group.lag.max.series",
             "log.dir.min.free.bytes",
-            "metadata.history.abandon");
+            "metadata.history.abandon",
+            "super.users");
 
     private static final Pattern LINE = Pattern.compile("(?m)^ *(" + String.join("|", NAMES) + ") ?=.*\\n?");
 
