@@ -44,6 +44,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private FrameDecoder source;
     private ChannelHandlerContext context;
     private Exchange waiting;
+    private Runnable whenAnswered;
     private long unansweredBytes;
     private boolean flushPosted;
 
@@ -72,6 +73,12 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     void use(ConnectionMemory memory) {
         messages = memory.messages();
         unsent = memory.unsent().of(context.channel());
+    }
+
+    /** Runs a task once, when all requests so far are answered. The caller passes on no request until then. */
+    void whenAnswered(Runnable task) {
+        whenAnswered = task;
+        resume();
     }
 
     @Override
@@ -206,6 +213,11 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             var next = waiting;
             waiting = null;
             begin(next);
+        }
+        if (whenAnswered != null && waiting == null && unanswered.isEmpty()) {
+            var task = whenAnswered;
+            whenAnswered = null;
+            task.run();
         }
         if (takesMore()) {
             source.resume();
