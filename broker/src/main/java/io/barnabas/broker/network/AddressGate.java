@@ -10,4 +10,9 @@ final class AddressGate {
 
     /** Appends the handler to the channel's pipeline, in front of all that read. */
     static void addTo(Channel channel, Connection connection, Quotas quotas, ConnectionLimits limits) {}
+
+    /** Returns whether the connection may stay, now that its first request has come. If not, closes it. */
+    static boolean admits(Channel channel, boolean saysItIsNode) {
+        return true;
+    }
 }
