@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Nodes.Lane;
+import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -57,6 +58,11 @@ public final class Client implements AutoCloseable {
             return new Limits(ms, ms, ms, ms);
         }
 
+        /** Limits with which a call waits longer for a response than the timeout in any request. */
+        public static Limits patient(int connectMs, int retryMs) {
+            return new Limits(connectMs, retryMs, REQUEST_TIMEOUT_MS + RESPONSE_MARGIN_MS, Integer.MAX_VALUE);
+        }
+
         /** Limits with which a call makes one attempt. */
         static Limits once(int responseMs) {
             return new Limits(0, 0, responseMs, responseMs);
@@ -71,7 +77,7 @@ public final class Client implements AutoCloseable {
 
     /** A client that waits longer for a response than the timeout in any request. */
     public Client(List<HostPort> bootstrap, String clientId, int connectMs, int retryMs) {
-        this(bootstrap, clientId, connectMs, retryMs, REQUEST_TIMEOUT_MS + RESPONSE_MARGIN_MS);
+        this(bootstrap, clientId, Limits.patient(connectMs, retryMs));
     }
 
     /** A client that lets each attempt run to its end. */
@@ -79,13 +85,19 @@ public final class Client implements AutoCloseable {
         this(bootstrap, clientId, new Limits(connectMs, retryMs, responseMs, Integer.MAX_VALUE));
     }
 
+    /** A client for PLAINTEXT listeners. */
+    public Client(List<HostPort> bootstrap, String clientId, Limits limits) {
+        this(bootstrap, clientId, limits, ClientSecurity.NONE);
+    }
+
     /**
-     * Connects when it is first used.
+     * Connects when it is first used. If a node refuses its certificate or its login, a call fails at once.
      *
      * @param bootstrap the nodes to contact first; one of them must respond
+     * @param security closed by the caller, after this client
      */
-    public Client(List<HostPort> bootstrap, String clientId, Limits limits) {
-        network = new Network(clientId, limits.responseMs());
+    public Client(List<HostPort> bootstrap, String clientId, Limits limits, ClientSecurity security) {
+        network = new Network(clientId, limits.responseMs(), security);
         nodes = new Nodes(network, bootstrap);
         patience = new Patience(network, limits);
     }
@@ -300,6 +312,7 @@ public final class Client implements AutoCloseable {
     private Connection node(int nodeId) {
         var connection = nodes.to(nodeId, Lane.OTHER);
         await(connection, connection::isReady);
+        connection.throwRefusal();
         if (!connection.isReady()) {
             throw new ApiException(
                     ErrorCode.NETWORK_EXCEPTION,
@@ -348,8 +361,15 @@ public final class Client implements AutoCloseable {
     private <R extends ApiMessage> R retrying(Supplier<R> attempt) {
         return patience.retrying(
                 attempt,
-                response -> has(response, Errors::missedItsNode),
+                response -> has(response, Errors::missedItsNode) || isThrottled(response),
                 error -> Errors.missedItsNode(error) || error == ErrorCode.BROKER_NOT_AVAILABLE);
+    }
+
+    /** Whether a quota has refused all parts of a request. The connection waits before it sends the request again. */
+    private static boolean isThrottled(ApiMessage response) {
+        return response.throttleTimeMs() > 0
+                && !has(response, error -> error != ErrorCode.THROTTLING_QUOTA_EXCEEDED)
+                && has(response, error -> true);
     }
 
     private static boolean has(ApiMessage response, Predicate<ErrorCode> kind) {

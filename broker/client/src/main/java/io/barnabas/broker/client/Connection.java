@@ -10,9 +10,12 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
+import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.RequestHeader;
 import io.barnabas.protocol.message.ResponseHeader;
@@ -24,40 +27,58 @@ import io.barnabas.protocol.wire.WireWriter;
 
 /**
  * A connection to one node. After the {@link Handshake} it sends its requests one at a time, each in the highest
- * version that both sides know. It never waits for the node: {@link #advance} does what is possible at the moment.
+ * version that both sides know, and pauses for as long as a response says. It never waits for the node: {@link #advance} does what is possible at the moment.
  */
 final class Connection implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final int MAX_RESPONSE_BYTES = 256 << 20;
-    private static final String NOT_KAFKA = "it does not answer like a Kafka broker without TLS";
+    /** Our own APIs have this key or a higher one. ApiVersions responses do not list them. */
+    private static final int FIRST_OWN_KEY = 1_000;
+    /** All brokers since Kafka 2.4 know this version, so most handshakes need one request. */
+    private static final short GREETING_VERSION = 3;
 
     private final HostPort address;
     private final String clientId;
     private final int setupMs;
+    private final ClientSecurity security;
     private final Handshake handshake;
     private final Queue<Exchange<?>> exchanges = new ArrayDeque<>();
     private final Queue<ByteBuffer> unwritten = new ArrayDeque<>();
     /** The size and the correlation id of the next response. */
     private final ByteBuffer prefix = ByteBuffer.allocate(2 * Integer.BYTES);
 
-    private Link link;
+    private Transport link;
+    /** The request of the handshake that is due or under way; null if other requests may be sent. */
+    private Handshake.Step step;
+
+    private boolean wasReady;
+    private boolean wasAnswered;
+    private boolean mayNeedLogin;
+    private Deadline throttle = Deadline.now();
     private ByteBuffer response;
     private Sent underWay;
     private Deadline silence = Deadline.never();
     private int correlationId;
     private String failure;
+    private ApiException refusal;
 
-    private record Sent(ApiKey api, short version, int silenceMs) {}
+    private record Sent(ApiKey api, short version, int silenceMs, long nanos) {}
 
     /** @param setupMs how long the node may be silent during the handshake */
-    Connection(Selector selector, HostPort address, String clientId, int setupMs) {
+    Connection(Selector selector, HostPort address, String clientId, int setupMs, ClientSecurity security) {
         this.address = address;
         this.clientId = clientId;
         this.setupMs = setupMs;
-        handshake = new Handshake(address);
+        this.security = security;
+        var greeting =
+                new ApiVersionsRequest().clientSoftwareName("barnabas-tool").clientSoftwareVersion("1");
+        handshake = new Handshake(
+                greeting, GREETING_VERSION, address.host(), security.mechanism().orElse(null));
+        step = handshake.first();
         try {
             var candidates = List.of(InetAddress.getAllByName(address.host()));
-            link = new Link(selector, candidates, address.port(), Math.min(CONNECT_TIMEOUT_MS, setupMs));
+            var tcp = new Link(selector, candidates, address.port(), Math.min(CONNECT_TIMEOUT_MS, setupMs));
+            link = security.usesTls() ? TlsLink.over(tcp, address, security) : tcp;
         } catch (UnknownHostException e) {
             failure = "there is no host with this name";
         }
@@ -73,12 +94,34 @@ final class Connection implements AutoCloseable {
 
     /** Whether the connection is open, and its handshake is done. */
     boolean isReady() {
-        return isOpen() && handshake.isDone();
+        return isOpen() && wasReady;
     }
 
     /** Why the connection is closed, as a part of a sentence. */
     String failure() {
         return failure;
+    }
+
+    /** Throws the reason why the connection is closed, if another one would end alike. */
+    void throwRefusal() {
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    /** Whether the node has closed the connection as a listener with SASL does if a client does not log in. */
+    boolean mayNeedLogin() {
+        return mayNeedLogin;
+    }
+
+    /** See {@link Handshake#askForLogin}. */
+    void askForLogin() {
+        handshake.askForLogin();
+    }
+
+    /** How long the next request must still wait because of a quota. */
+    int throttledMs() {
+        return throttle.leftMs(Integer.MAX_VALUE);
     }
 
     /** The node's response to ApiVersions. */
@@ -100,15 +143,17 @@ final class Connection implements AutoCloseable {
 
     /** Connects, writes and reads as far as that is possible without waiting. */
     void advance() {
+        boolean isConnected = false;
         try {
             if (!isOpen() || !link.connect()) {
                 return;
             }
+            isConnected = true;
             boolean moved = read();
             do {
                 beginNext();
                 moved |= write();
-            } while (underWay == null && !exchanges.isEmpty());
+            } while (maySend());
             // A large message may take longer than the limit, as long as its bytes keep moving.
             if (underWay != null && moved) {
                 silence = Deadline.in(underWay.silenceMs());
@@ -118,27 +163,49 @@ final class Connection implements AutoCloseable {
             link.watch(!unwritten.isEmpty());
         } catch (SocketTimeoutException e) {
             giveUp();
+        } catch (RefusalException e) {
+            refuse(e);
         } catch (IOException e) {
-            close(e.getMessage() == null ? "the broker closed the connection" : e.getMessage());
+            broke(e.getMessage() == null ? "the broker closed the connection" : e.getMessage(), isConnected);
         } catch (MalformedMessageException e) {
             close("its response cannot be read (" + e.getMessage() + ")");
         }
     }
 
     private void beginNext() {
-        if (underWay == null && !handshake.isDone()) {
-            begin(handshake.request(), handshake.version(), setupMs);
+        if (maySend() && handshake.isLoginDue(System.nanoTime())) {
+            step = handshake.login();
         }
-        while (underWay == null && !exchanges.isEmpty()) {
+        if (underWay == null && step != null) {
+            begin(step.request(), step.version(), setupMs);
+        }
+        while (maySend()) {
             var next = exchanges.element();
             try {
-                short version = handshake.versionOf(api(next.request()));
+                short version = versionOf(api(next.request()));
                 begin(next.request(), version, next.responseMs() == Exchange.NO_RESPONSE ? setupMs : next.responseMs());
                 next.sent();
             } catch (ApiException e) {
                 exchanges.remove().fail(e);
             }
         }
+    }
+
+    private boolean maySend() {
+        return underWay == null && step == null && !exchanges.isEmpty() && throttle.hasPassed();
+    }
+
+    private short versionOf(ApiKey api) {
+        short version = api.id() >= FIRST_OWN_KEY ? api.highestVersion() : handshake.versionOf(api);
+        if (version == Handshake.NO_VERSION) {
+            throw new ApiException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "The broker at " + address + " does not support " + api.title() + " requests."
+                            + (handshake.versionOf(ApiKey.METADATA) == Handshake.NO_VERSION
+                                    ? " This port is for controllers. Use the port for clients."
+                                    : ""));
+        }
+        return version;
     }
 
     private static ApiKey api(ApiMessage request) {
@@ -166,7 +233,7 @@ final class Connection implements AutoCloseable {
         writer.chunks()
                 .forEach(chunk -> unwritten.add(((Chunk.Bytes) chunk).buffer().slice()));
         unwritten.element().putInt(0, writer.sizeBytes() - Integer.BYTES);
-        underWay = new Sent(api, version, silenceMs);
+        underWay = new Sent(api, version, silenceMs, System.nanoTime());
         silence = Deadline.in(silenceMs);
     }
 
@@ -179,7 +246,10 @@ final class Connection implements AutoCloseable {
             }
             unwritten.remove();
         }
-        if (underWay != null && handshake.isDone() && exchanges.element().responseMs() == Exchange.NO_RESPONSE) {
+        if (underWay != null
+                && step == null
+                && link.isFlushed()
+                && exchanges.element().responseMs() == Exchange.NO_RESPONSE) {
             underWay = null;
             exchanges.remove().complete(null);
         }
@@ -206,29 +276,58 @@ final class Connection implements AutoCloseable {
 
     private ByteBuffer allocate(int sizeBytes, int answeredId) throws IOException {
         if (underWay == null || answeredId != correlationId) {
-            throw new IOException(handshake.isDone() ? "it answered another request than the one sent" : NOT_KAFKA);
+            throw new IOException(
+                    wasReady
+                            ? "it answered another request than the one sent"
+                            : "it does not answer like a Kafka broker");
         }
-        if (sizeBytes < Integer.BYTES || sizeBytes > MAX_RESPONSE_BYTES) {
-            throw new IOException("its response has " + sizeBytes + " bytes, and the limit is " + MAX_RESPONSE_BYTES);
+        int maxBytes = step == null ? MAX_RESPONSE_BYTES : Handshake.MAX_RESPONSE_BYTES;
+        if (sizeBytes < Integer.BYTES || sizeBytes > maxBytes) {
+            throw new IOException("its response has " + sizeBytes + " bytes, and the limit is " + maxBytes);
         }
         return ByteBuffer.allocate(sizeBytes).putInt(answeredId);
     }
 
     private void deliver(ByteBuffer frame) throws IOException {
-        if (!handshake.isDone()) {
-            // In all versions of ApiVersions, the header is only the correlation id.
-            handshake.accept(frame.position(Integer.BYTES).slice());
+        if (step != null) {
+            step = handshake.after(step.read(frame, correlationId), underWay.nanos());
+            wasReady |= step == null;
             return;
         }
         var reader = new WireReader(frame);
         ResponseHeader.read(reader, underWay.api().responseHeaderVersion(underWay.version()));
         var message = underWay.api().readResponse(reader, underWay.version());
+        wasAnswered = true;
+        throttle = Deadline.in(message.throttleTimeMs());
         exchanges.remove().complete(message);
+    }
+
+    /** Closes the connection, and guesses whether the node expects more security than this client uses. */
+    private void broke(String why, boolean wasConnected) {
+        boolean mayNeedTls = wasConnected && !security.usesTls() && handshake.supported() == null;
+        mayNeedLogin = wasReady
+                && underWay != null
+                && !wasAnswered
+                && security.mechanism().isEmpty();
+        if (mayNeedTls && Advice.isTlsAlert(prefix)) {
+            refuse(new RefusalException(RefusalException.Kind.PROTOCOL, "it requires TLS"));
+        } else if (mayNeedTls && prefix.position() == 0) {
+            close(why + Advice.PERHAPS_TLS);
+        } else {
+            close(mayNeedLogin ? why + Advice.PERHAPS_SASL : why);
+        }
+    }
+
+    private void refuse(RefusalException cause) {
+        refusal = new ApiException(
+                cause.kind().error(),
+                "Cannot connect to " + address + ": " + cause.getMessage() + ". " + Advice.after(cause.kind()));
+        close(cause.getMessage());
     }
 
     /** Closes the connection because the node takes too long. */
     void giveUp() {
-        close("it did not answer in time" + (handshake.isDone() ? "" : ", perhaps it is still starting"));
+        close("it did not answer in time" + (wasReady ? "" : ", perhaps it is still starting"));
     }
 
     @Override
@@ -247,13 +346,13 @@ final class Connection implements AutoCloseable {
     }
 
     private void failExchanges() {
-        var cause = new ApiException(
+        var loss = new ApiException(
                 ErrorCode.NETWORK_EXCEPTION,
-                handshake.isDone()
+                wasReady
                         ? "The connection to " + address + " was lost: " + failure + "."
                         : "No broker answers at " + address + " (" + failure + ").");
         while (!exchanges.isEmpty()) {
-            exchanges.remove().fail(cause);
+            exchanges.remove().fail(refusal == null ? loss : refusal);
         }
     }
 }

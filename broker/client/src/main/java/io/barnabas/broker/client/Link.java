@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * The stream of bytes to a node. This is the only class that touches a socket, and none of its methods waits.
+ * The TCP connection to a node. This is the only class that touches a socket, and none of its methods waits.
  *
  * <p>It tries all addresses of the host. One name may stand for all brokers, or have an address for IPv6 that the
  * broker does not use.
  */
-final class Link implements AutoCloseable {
+final class Link implements Transport {
     /** The JDK copies each heap buffer whole into native memory, however little of it the socket takes. */
     private static final int PIECE_BYTES = 256 << 10;
 
@@ -45,7 +45,8 @@ final class Link implements AutoCloseable {
      *
      * @throws IOException the failure of the first address, if none accepts the connection
      */
-    boolean connect() throws IOException {
+    @Override
+    public boolean connect() throws IOException {
         while (channel != null || !untried.isEmpty()) {
             try {
                 if (channel == null) {
@@ -75,8 +76,8 @@ final class Link implements AutoCloseable {
         channel.connect(new InetSocketAddress(address, port));
     }
 
-    /** Reads what has arrived, and returns whether there was anything. */
-    boolean read(ByteBuffer to) throws IOException {
+    @Override
+    public boolean read(ByteBuffer to) throws IOException {
         int before = to.position();
         int count = 1;
         while (count > 0 && to.hasRemaining()) {
@@ -89,8 +90,8 @@ final class Link implements AutoCloseable {
         return to.position() > before;
     }
 
-    /** Writes as much as the socket takes, and returns whether it took anything. */
-    boolean write(ByteBuffer from) throws IOException {
+    @Override
+    public boolean write(ByteBuffer from) throws IOException {
         int before = from.position();
         int count = 1;
         while (count > 0 && from.hasRemaining()) {
@@ -104,8 +105,8 @@ final class Link implements AutoCloseable {
         return buffer.slice(buffer.position(), Math.min(PIECE_BYTES, buffer.remaining()));
     }
 
-    /** Lets the selector wake up when bytes arrive, and also when there is room for more if {@code toWrite}. */
-    void watch(boolean toWrite) {
+    @Override
+    public void watch(boolean toWrite) {
         channel.keyFor(selector).interestOps(SelectionKey.OP_READ | (toWrite ? SelectionKey.OP_WRITE : 0));
     }
 

@@ -4,7 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+
+import io.barnabas.broker.client.security.ClientSecurity;
 
 /** Opens all connections of a client, and advances them together, so that a silent node does not hold up the others. */
 final class Network implements AutoCloseable {
@@ -13,18 +17,27 @@ final class Network implements AutoCloseable {
 
     private final String clientId;
     private final int setupMs;
+    private final ClientSecurity security;
     private final List<Connection> connections = new ArrayList<>();
+    /** The addresses whose next connection asks whether it must log in. */
+    private final Set<HostPort> mayNeedLogin = new HashSet<>();
+
     private Selector selector;
 
     /** @param setupMs how long a node may be silent during the handshake */
-    Network(String clientId, int setupMs) {
+    Network(String clientId, int setupMs, ClientSecurity security) {
+        this.security = security;
         this.clientId = clientId;
         this.setupMs = setupMs;
     }
 
     /** Begins to connect. Requests can be added at once. */
     Connection open(HostPort address) {
-        var connection = new Connection(selector(), address, clientId, setupMs);
+        forgetClosed();
+        var connection = new Connection(selector(), address, clientId, setupMs, security);
+        if (mayNeedLogin.remove(address)) {
+            connection.askForLogin();
+        }
         connections.add(connection);
         connection.advance();
         return connection;
@@ -46,6 +59,15 @@ final class Network implements AutoCloseable {
         }
         selector.selectedKeys().clear();
         connections.forEach(Connection::advance);
+        forgetClosed();
+    }
+
+    private void forgetClosed() {
+        for (var connection : connections) {
+            if (connection.mayNeedLogin()) {
+                mayNeedLogin.add(connection.address());
+            }
+        }
         connections.removeIf(connection -> !connection.isOpen());
     }
 

@@ -112,6 +112,7 @@ final class Nodes {
                 headStart = Deadline.in(HEAD_START_MS);
             } else if (pending.isEmpty() || !waiting.test(pending.get())) {
                 tried.forEach(Connection::giveUp);
+                tried.forEach(Connection::throwRefusal);
                 throw noneAnswers(tried);
             }
         }

@@ -126,7 +126,12 @@ final class Patience {
             }
             if (quiet.hasPassed() && !connection.equals(announced)) {
                 announced = connection;
-                tell("Waiting for " + connection.address() + " to answer ...");
+                int seconds = connection.throttledMs() / 1_000;
+                tell(
+                        seconds > 0
+                                ? "Waiting " + seconds + " s for " + connection.address()
+                                        + ", because a quota is used up ..."
+                                : "Waiting for " + connection.address() + " to answer ...");
             }
             network.poll(Network.TICK_MS);
             return true;
