@@ -1,0 +1,166 @@
+package io.barnabas.broker.client.security;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Locale;
+import java.util.Map;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+
+import io.barnabas.broker.text.Escapes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The place that a setting names for tokens or signing keys: http, https or file. As in Kafka, the JVM's options must
+ * allow it, so that whoever can only write settings cannot make the process read other files or call other hosts. For
+ * the same reason, redirects are not followed.
+ */
+public final class OAuthUrl {
+    static final int MAX_BYTES = 1 << 20;
+
+    private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+    private static final int DEFAULT_TIMEOUT_MS = 10_000;
+
+    private final URI uri;
+    private final int connectTimeoutMs;
+    private final int readTimeoutMs;
+
+    /** Null unless the scheme is https. */
+    private final SSLSocketFactory tls;
+
+    /** What a server has responded. */
+    record Response(int status, String body) {}
+
+    /** @param jaas its options {@code ssl.*} say whom to trust under https */
+    public OAuthUrl(SecuritySettings settings, String key, JaasEntry jaas) {
+        var name = settings.nameOf(key);
+        var text = settings.text(key).orElseThrow(() -> new SettingsException("OAUTHBEARER needs " + name + "."));
+        uri = parse(name, text);
+        if (!JvmLists.contains(ALLOWED_URLS, text)) {
+            throw new SettingsException("The URL in " + name + " is not allowed. Add it, letter by letter, to -D"
+                    + ALLOWED_URLS + "=URL,URL in KAFKA_OPTS.");
+        }
+        connectTimeoutMs = timeout(settings, "sasl.login.connect.timeout.ms");
+        readTimeoutMs = timeout(settings, "sasl.login.read.timeout.ms");
+        tls = uri.getScheme().equalsIgnoreCase("https") ? tls(SecuritySettings.of(jaas.options())) : null;
+    }
+
+    private static URI parse(String name, String text) {
+        var error = new SettingsException(name + " must be a URL of the form https://HOST/PATH, http://HOST/PATH or"
+                + " file:/PATH, with %20 for a blank.");
+        try {
+            var uri = new URI(text);
+            boolean isComplete = switch (String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT)) {
+                case "http", "https" -> uri.getRawAuthority() != null;
+                case "file" -> uri.getPath() != null;
+                default -> false;
+            };
+            if (isComplete) {
+                return uri;
+            }
+        } catch (URISyntaxException quotesTheUrl) {
+            throw error;
+        }
+        throw error;
+    }
+
+    private static int timeout(SecuritySettings settings, String key) {
+        long ms = settings.number(key, DEFAULT_TIMEOUT_MS);
+        return ms <= 0 ? DEFAULT_TIMEOUT_MS : (int) Math.min(ms, Integer.MAX_VALUE);
+    }
+
+    private static SSLSocketFactory tls(SecuritySettings options) {
+        try {
+            var context = SSLContext.getInstance("TLS");
+            context.init(KeyStores.keyManagers(options), KeyStores.trustManagers(options), null);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException | SettingsException e) {
+            throw new SettingsException("The JAAS options ssl.* of OAUTHBEARER cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    public boolean isFile() {
+        return uri.getScheme().equalsIgnoreCase("file");
+    }
+
+    /** Returns the content of the file, or the response to GET. */
+    public String read() throws IOException {
+        if (isFile()) {
+            return read(Path.of(uri.getPath()));
+        }
+        var response = call(Map.of(), null);
+        if (response.status() != HttpURLConnection.HTTP_OK) {
+            throw new IOException(this + " responds with the HTTP status " + response.status() + ".");
+        }
+        return response.body();
+    }
+
+    static String read(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new IOException(file + " is no file that this user can read.");
+        }
+        try (var in = Files.newInputStream(file)) {
+            return text(in);
+        } catch (IOException e) {
+            throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** @param form the body of a POST; null for GET */
+    Response call(Map<String, String> headers, String form) throws IOException {
+        var http = (HttpURLConnection) uri.toURL().openConnection();
+        try {
+            if (http instanceof HttpsURLConnection https) {
+                https.setSSLSocketFactory(tls);
+            }
+            http.setInstanceFollowRedirects(false);
+            http.setUseCaches(false);
+            http.setConnectTimeout(connectTimeoutMs);
+            http.setReadTimeout(readTimeoutMs);
+            http.setRequestProperty("Accept", "application/json");
+            headers.forEach(http::setRequestProperty);
+            if (form != null) {
+                http.setDoOutput(true);
+                http.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
+                try (var out = http.getOutputStream()) {
+                    out.write(form.getBytes(UTF_8));
+                }
+            }
+            int status = http.getResponseCode();
+            try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
+                return new Response(status, in == null ? "" : text(in));
+            }
+        } catch (IOException e) {
+            var reason = e.getClass().getSimpleName() + ": " + e.getMessage();
+            throw new IOException("The request to " + this + " failed (" + Escapes.name(reason) + ").", e);
+        } finally {
+            http.disconnect();
+        }
+    }
+
+    private static String text(InputStream in) throws IOException {
+        var bytes = in.readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
+            throw new IOException("it has more than " + MAX_BYTES + " bytes");
+        }
+        return new String(bytes, UTF_8);
+    }
+
+    /** Without the user and the query, which can hold secrets. */
+    @Override
+    public String toString() {
+        if (isFile()) {
+            return uri.getPath();
+        }
+        var authority = uri.getRawAuthority();
+        return uri.getScheme() + "://" + authority.substring(authority.lastIndexOf('@') + 1) + uri.getRawPath();
+    }
+}
