@@ -1,0 +1,140 @@
+package io.barnabas.broker.security.sasl.kerberos;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.regex.Pattern;
+import javax.security.auth.Subject;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.kerberos.KerberosPrincipal;
+import javax.security.sasl.AuthorizeCallback;
+import javax.security.sasl.Sasl;
+import javax.security.sasl.SaslException;
+import javax.security.sasl.SaslServer;
+
+import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.KafkaClasses;
+import io.barnabas.broker.client.security.Kerberos;
+import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.client.security.SettingsException;
+import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.security.sasl.mechanism.ServerMechanism;
+
+/** Lets clients log in with a Kerberos ticket (RFC 4752). The keytab is enough for that, so the KDC is never asked. */
+public final class KerberosServer implements ServerMechanism {
+    private static final String HANDLER = "sasl.server.callback.handler.class";
+
+    /** Active Directory, whose tickets list a user's groups, stays below 64 KiB. */
+    private static final int MAX_BYTES = 128 * 1024;
+
+    /**
+     * The codes for a client or ticket that is not valid yet, and for a replay, which two logins in the same instant
+     * can seem to be. The JDK has them only in its messages.
+     */
+    private static final Pattern PASSES_BY_ITSELF = Pattern.compile("\\((21|33|34)\\)");
+
+    private final Subject keys;
+    private final String service;
+    private final NameRules rules;
+
+    private KerberosServer(Subject keys, String service, NameRules rules) {
+        this.keys = keys;
+        this.service = service;
+        this.rules = rules;
+    }
+
+    public static ServerMechanism of(SecuritySettings listenerSettings, Listener listener) {
+        var settings = listenerSettings.ofMechanism(Kerberos.MECHANISM);
+        Kerberos.checkLoginClasses(settings);
+        if (settings.specificText(HANDLER).isPresent()) {
+            KafkaClasses.named(settings, HANDLER, "authenticator.SaslServerCallbackHandler");
+        }
+        var keys = Kerberos.withKeytab(Jaas.ofServer(listenerSettings, listener.name(), Kerberos.MECHANISM));
+        var service = keys.getPrincipals().iterator().next().getName().split("[/@]", 2)[0];
+        var server = new KerberosServer(keys, service, new NameRules(settings, defaultRealm()));
+        try {
+            server.newDialog().dispose();
+        } catch (SaslException e) {
+            throw new SettingsException("GSSAPI cannot accept logins: " + Kerberos.reasonOf(e), e);
+        }
+        return server;
+    }
+
+    /** That of krb5.conf. Without one, DEFAULT accepts nobody. */
+    private static String defaultRealm() {
+        try {
+            return new KerberosPrincipal("anybody").getRealm();
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
+    }
+
+    /** Without a host name the JDK looks nothing up, and accepts tickets for the subject's one principal. */
+    private SaslServer newDialog() throws SaslException {
+        var server = Kerberos.callAs(
+                keys,
+                () -> Sasl.createSaslServer(Kerberos.MECHANISM, service, null, Map.of(), KerberosServer::authorize));
+        if (server == null) {
+            throw new SaslException("this Java runtime lacks the module jdk.security.jgss");
+        }
+        return server;
+    }
+
+    /** A client is who its ticket says, whomever it asks to act as. Some clients send a short name there. */
+    private static void authorize(Callback[] callbacks) throws UnsupportedCallbackException {
+        for (var callback : callbacks) {
+            if (!(callback instanceof AuthorizeCallback request)) {
+                throw new UnsupportedCallbackException(callback);
+            }
+            request.setAuthorized(true);
+            request.setAuthorizedID(request.getAuthenticationID());
+        }
+    }
+
+    @Override
+    public Dialog begin() {
+        return new Login();
+    }
+
+    private final class Login implements Dialog {
+        /** Null until the client has sent something. */
+        private SaslServer server;
+
+        @Override
+        public Step accept(byte[] token) {
+            if (token.length > MAX_BYTES) {
+                return new Refusal("", "the Kerberos message has more than " + MAX_BYTES + " bytes");
+            }
+            try {
+                if (server == null) {
+                    server = newDialog();
+                }
+                var response = Kerberos.callAs(keys, () -> server.evaluateResponse(token));
+                var bytes = ByteBuffer.wrap(response == null ? new byte[0] : response);
+                return server.isComplete() ? conclude(server.getAuthorizationID(), bytes) : new Challenge(bytes);
+            } catch (SaslException | RuntimeException e) {
+                var reason = Kerberos.reasonOf(e);
+                return PASSES_BY_ITSELF.matcher(reason).find() ? new Refusal(null, reason) : new Refusal("", reason);
+            }
+        }
+
+        private Step conclude(String principal, ByteBuffer bytes) {
+            return rules.userOf(principal)
+                    .<Step>map(user ->
+                            new Success(bytes, Principal.user(user, Principal.Proof.CREDENTIALS), Long.MAX_VALUE))
+                    .orElseGet(() -> new Refusal("", NameRules.KEY + " gives no user's name for " + principal));
+        }
+
+        @Override
+        public void close() {
+            try {
+                if (server != null) {
+                    server.dispose();
+                }
+            } catch (SaslException e) {
+                throw new IllegalStateException("the JDK could not forget a session key", e);
+            }
+        }
+    }
+}

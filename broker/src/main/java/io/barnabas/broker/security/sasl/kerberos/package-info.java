@@ -1,0 +1,2 @@
+/** The broker's side of GSSAPI. The JDK checks the tickets. */
+package io.barnabas.broker.security.sasl.kerberos;

@@ -1,0 +1,127 @@
+package io.barnabas.broker.security.sasl.oauth;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+
+import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasEntry;
+import io.barnabas.broker.client.security.KafkaClasses;
+import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.client.security.SettingsException;
+import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.security.sasl.mechanism.ServerMechanism;
+import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets clients log in with a bearer token (RFC 7628). */
+public final class OAuthServer implements ServerMechanism {
+    private static final Logger LOG = LoggerFactory.getLogger(OAuthServer.class);
+    private static final String NAME = "OAUTHBEARER";
+    private static final String HANDLER = "sasl.server.callback.handler.class";
+    private static final String UNSIGNED_HANDLER =
+            "oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler";
+    private static final byte[] ACKNOWLEDGEMENT = {1};
+
+    private final TokenCheck check;
+    private final Clock clock;
+
+    private OAuthServer(TokenCheck check, Clock clock) {
+        this.check = check;
+        this.clock = clock;
+    }
+
+    /** Checks the settings, and waits for the provider's keys. */
+    public static ServerMechanism of(SecuritySettings listenerSettings, Listener listener, Clock clock) {
+        var settings = listenerSettings.ofMechanism(NAME);
+        var jaas = Jaas.findOfServer(listenerSettings, listener.name(), NAME)
+                .orElse(new JaasEntry(Jaas.OAUTH_MODULE, Map.of()));
+        if (wantsSignatures(settings)) {
+            KafkaClasses.named(
+                    settings,
+                    "sasl.oauthbearer.jwt.validator.class",
+                    "oauthbearer.DefaultJwtValidator",
+                    "oauthbearer.BrokerJwtValidator");
+            return new OAuthServer(new SignedTokenCheck(settings, jaas), clock);
+        }
+        if (!isLoopback(listener.host())) {
+            throw new SettingsException("OAUTHBEARER on the listener " + listener.name() + " would believe unsigned"
+                    + " tokens, with which anybody can be anybody. Set " + SigningKeys.URL + " and no " + HANDLER
+                    + " for unsigned tokens, or bind the listener to 127.0.0.1.");
+        }
+        LOG.warn("The listener {} believes unsigned tokens: every local user can be anybody.", listener.name());
+        return new OAuthServer(new UnsignedTokenCheck(jaas), clock);
+    }
+
+    /** Without the handler's class, Kafka ignores the keys and believes unsigned tokens. Nobody can want that. */
+    private static boolean wantsSignatures(SecuritySettings settings) {
+        if (settings.specificText(HANDLER).isEmpty()) {
+            return settings.text(SigningKeys.URL).isPresent();
+        }
+        return KafkaClasses.named(
+                        settings,
+                        HANDLER,
+                        "oauthbearer.OAuthBearerValidatorCallbackHandler",
+                        "oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
+                        UNSIGNED_HANDLER)
+                .filter(UNSIGNED_HANDLER::equals)
+                .isEmpty();
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return !host.isEmpty() && InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public Dialog begin() {
+        return new Login();
+    }
+
+    @Override
+    public void close() {
+        check.close();
+    }
+
+    private final class Login implements Dialog {
+        /** Null until the client has been told that its token is no good. It gets no second try. */
+        private TokenCheck.Rejected rejected;
+
+        @Override
+        public Step accept(byte[] bytes) {
+            if (rejected != null) {
+                return Arrays.equals(bytes, ACKNOWLEDGEMENT)
+                        ? new Refusal(rejected.json(), rejected.reason())
+                        : new Refusal("", rejected.reason());
+            }
+            return FirstMessage.parse(bytes)
+                    .map(this::judge)
+                    .orElseGet(() -> new Refusal("", "the first message is malformed or too large"));
+        }
+
+        private Step judge(FirstMessage message) {
+            var verdict = check.check(message.token(), clock.nowMs());
+            if (!(verdict instanceof TokenCheck.Accepted accepted)) {
+                rejected = (TokenCheck.Rejected) verdict;
+                return new Challenge(ByteBuffer.wrap(rejected.json().getBytes(StandardCharsets.UTF_8)));
+            }
+            var wanted = message.authorizationId();
+            if (!wanted.isEmpty() && !wanted.equals(accepted.subject())) {
+                return new Refusal(
+                        "Authentication failed: Client requested an authorization id (" + wanted
+                                + ") that is different from the token's principal name (" + accepted.subject() + ")",
+                        accepted.subject() + " wants to act as somebody else");
+            }
+            var principal = Principal.user(accepted.subject(), Principal.Proof.CREDENTIALS);
+            return new Success(ByteBuffer.allocate(0), principal, accepted.expiresAtMs());
+        }
+    }
+}
