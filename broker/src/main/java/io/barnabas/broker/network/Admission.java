@@ -6,13 +6,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.network.peer.PeerSettings;
+import io.barnabas.broker.request.Greeter;
+import io.barnabas.broker.request.RequestContext;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
  * Decides whether a new connection may stay. One above {@code max.connections} or without a file descriptor is closed at
  * once, unless other nodes use its listener. Then its first request decides: a node stays, so that clients never keep
- * the cluster from electing and replicating. Must be the first handler. Used on the connection's thread.
+ * the cluster from electing and replicating. On a listener with TLS or SASL, a connection counts
+ * only from its login on; until then it is a {@link Stranger}. Used on the connection's thread.
  */
 final class Admission extends ChannelInboundHandlerAdapter {
     /** The client ids of {@link PeerSettings}. They tell nodes from careless clients, and are no proof. */
@@ -22,6 +25,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
     private final ConnectionCount count;
     private final ListenerRole role;
+    private final boolean awaitsLogin;
     private final ClosingLog closings;
     private final Runnable whenNode;
     private ChannelHandlerContext context;
@@ -33,10 +37,18 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
     private Future<?> deadline;
 
-    /** @param whenNode runs if the connection turns out to come from another node */
-    Admission(ConnectionCount count, ListenerRole role, ClosingLog closings, Runnable whenNode) {
+    private boolean admitted;
+
+    /**
+     * Creates the handler of one connection.
+     *
+     * @param awaitsLogin whether somebody else calls {@link #count} when the client has logged in
+     * @param whenNode runs if the connection turns out to come from another node
+     */
+    Admission(ConnectionCount count, ListenerRole role, boolean awaitsLogin, ClosingLog closings, Runnable whenNode) {
         this.count = count;
         this.role = role;
+        this.awaitsLogin = awaitsLogin;
         this.closings = closings;
         this.whenNode = whenNode;
     }
@@ -44,21 +56,43 @@ final class Admission extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         this.context = context;
+        // A login is of no use if the connection will be refused after it.
+        boolean waits = awaitsLogin && (role != ListenerRole.CLIENTS || count.open() < count.max());
+        if (waits) {
+            context.fireChannelActive();
+        } else if (awaitsLogin) {
+            excess = tooMany();
+            refuse();
+        } else if (count(false)) {
+            context.fireChannelActive();
+        }
+    }
+
+    /**
+     * Counts the connection against the limits. Returns false if it was closed.
+     *
+     * @param hasDescriptor whether the connection brings one of {@link ConnectionCount#descriptors} along
+     */
+    boolean count(boolean hasDescriptor) {
         counted = true;
-        int max = count.max();
-        if (count.opened() > max && role != ListenerRole.INTER_BROKER) {
-            excess = "max.connections=" + max + " is reached";
+        descriptor = hasDescriptor ? count.descriptors() : null;
+        if (count.opened() > count.max() && role != ListenerRole.INTER_BROKER) {
+            excess = tooMany();
         } else if (!take(count.descriptors())) {
             excess = withoutDescriptor();
         }
         if (excess != null) {
             if (role == ListenerRole.CLIENTS) {
                 refuse();
-                return;
+                return false;
             }
             awaitFirstRequest();
         }
-        context.fireChannelActive();
+        return true;
+    }
+
+    private String tooMany() {
+        return "max.connections=" + count.max() + " is reached";
     }
 
     private String withoutDescriptor() {
@@ -68,7 +102,9 @@ final class Admission extends ChannelInboundHandlerAdapter {
     }
 
     private boolean take(Slots slots) {
-        descriptor = slots.tryTake() ? slots : null;
+        if (descriptor == null && slots.tryTake()) {
+            descriptor = slots;
+        }
         return descriptor != null;
     }
 
@@ -90,9 +126,20 @@ final class Admission extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns whether the connection may stay, given the client id of its first request. If not, closes it. */
-    boolean admits(String clientId) {
-        if (role != ListenerRole.CLIENTS && NODE.matcher(clientId).matches()) {
+    /** Returns whether the connection may stay, which its first request decides. If not, closes it. */
+    boolean admits(RequestContext request) {
+        admitted = admitted || decide(request);
+        return admitted;
+    }
+
+    private boolean decide(RequestContext request) {
+        boolean isNode = role != ListenerRole.CLIENTS
+                && NODE.matcher(request.clientId()).matches()
+                && Greeter.mayBeNode(request);
+        if (!AddressGate.admits(context.channel(), isNode)) {
+            return false;
+        }
+        if (isNode) {
             if (excess != null) {
                 endWait();
                 excess = take(count.descriptors()) || take(count.reserve()) ? null : withoutDescriptor();

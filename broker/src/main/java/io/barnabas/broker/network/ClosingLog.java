@@ -67,6 +67,23 @@ final class ClosingLog implements FrameDecoder.Closings {
         }
     }
 
+    /** Logs a failed TLS handshake or SASL login in Kafka's words, which tools that ban addresses look for. */
+    void failedLogin(SocketAddress from, String why) {
+        failedLogin(from, false, why);
+    }
+
+    void failedLogin(SocketAddress from, boolean isRenewal, String why) {
+        long before = admit(from);
+        if (before >= 0) {
+            LOG.info(
+                    "Failed {} with {} ({}){}",
+                    isRenewal ? "re-authentication" : "authentication",
+                    from,
+                    why,
+                    before == 0 ? "" : " (" + before + " more were closed since the last such line)");
+        }
+    }
+
     /**
      * Returns how many connections were not logged since the last line, or -1 if this one must not be logged either.
      */

@@ -1,5 +1,7 @@
 package io.barnabas.broker.network;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 import io.netty.util.internal.PlatformDependent;
@@ -10,12 +12,22 @@ import io.netty.util.internal.PlatformDependent;
  * limits ({@link #ofController}). Any thread.
  */
 public final class ConnectionLimits {
+    /** A TLS handshake may take about a quarter of this. */
+    private static final int DIRECT_BYTES_PER_STRANGER = 256 << 10;
+
+    private static final int LEAST_STRANGERS = 128;
+    private static final int MOST_STRANGERS = 4_096;
+
     private final LongSupplier nanoTime;
     private final ClosingLog closings;
     private final ConnectionCount count;
     private final ConnectionMemory ofClients;
     private final ConnectionMemory ofNodes;
     private final ConnectionLimits controller;
+    /** By listener, so that a flood on one leaves the others alone. */
+    private final Map<String, Strangers> strangers = new ConcurrentHashMap<>();
+
+    private final int mostStrangers;
     /** Null if there is none, or if these are the limits of a controller. */
     private volatile String interBrokerListener;
 
@@ -37,6 +49,8 @@ public final class ConnectionLimits {
 
     ConnectionLimits(int maxConnections, int requestMaxBytes, long directBytes, LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        mostStrangers =
+                (int) Math.max(LEAST_STRANGERS, Math.min(MOST_STRANGERS, directBytes / DIRECT_BYTES_PER_STRANGER));
         closings = new ClosingLog(nanoTime);
         count = new ConnectionCount(maxConnections, new Slots());
         var memory = NodeMemory.divide(directBytes, requestMaxBytes, closings, nanoTime);
@@ -47,6 +61,7 @@ public final class ConnectionLimits {
 
     private ConnectionLimits(ConnectionLimits broker, ConnectionMemory memory) {
         nanoTime = broker.nanoTime;
+        mostStrangers = broker.mostStrangers;
         closings = broker.closings;
         count = new ConnectionCount(broker.count.max(), broker.count.descriptors());
         ofClients = memory;
@@ -84,7 +99,9 @@ public final class ConnectionLimits {
 
     /** Connections open now, including those to the controller listeners. */
     public int connectionCount() {
-        return count.open() + (controller == this ? 0 : controller.count.open());
+        return count.open()
+                + strangers.values().stream().mapToInt(Strangers::size).sum()
+                + (controller == this ? 0 : controller.connectionCount());
     }
 
     /** The size of the largest request for which there is memory. */
@@ -109,6 +126,12 @@ public final class ConnectionLimits {
 
     ConnectionCount count() {
         return count;
+    }
+
+    /** The connections of a listener with TLS or SASL that have not logged in yet. */
+    Strangers strangers(String listenerName, int maxFrameBytes) {
+        return strangers.computeIfAbsent(
+                listenerName, name -> new Strangers(mostStrangers, maxFrameBytes, count.descriptors()));
     }
 
     ConnectionMemory ofClients() {

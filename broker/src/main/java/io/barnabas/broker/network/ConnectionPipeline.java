@@ -8,11 +8,12 @@ import io.barnabas.broker.request.HandlerRegistry;
 import io.netty.channel.Channel;
 
 /**
- * Sets up new connections: creates the channel handlers that decode requests, call their handlers and send the
- * responses.
+ * Sets up new connections: creates the channel handlers that let clients log in, decode requests, call their handlers
+ * and send the responses.
  *
  * @param requestThreads run the handlers of requests that may take long
  * @param registry the handlers of the supported APIs
+ * @param logins runs the steps of handshakes and logins; null if all listeners are PLAINTEXT
  */
 record ConnectionPipeline(
         NetworkSettings settings,
@@ -21,23 +22,71 @@ record ConnectionPipeline(
         Executor requestThreads,
         HandlerRegistry registry,
         FailureLog failures,
-        RequestCounts counts) {
+        RequestCounts counts,
+        LoginQueue logins) {
+
+    ConnectionPipeline(
+            NetworkSettings settings,
+            ConnectionLimits limits,
+            Guards guards,
+            Executor requestThreads,
+            HandlerRegistry registry,
+            FailureLog failures,
+            RequestCounts counts) {
+        this(
+                settings,
+                limits,
+                guards,
+                requestThreads,
+                registry,
+                failures,
+                counts,
+                guards.logins().isEmpty() ? null : new LoginQueue(requestThreads));
+    }
 
     void addTo(Channel channel, Connection connection) {
         var closings = limits.closings();
+        var secured = guards.logins().ofListener(connection.listenerName());
+        var loginThread = secured == null ? requestThreads : logins.of(channel);
         var responses = new ResponseSequencer(failures, counts, requestThreads, limits, guards.quotas(), channel);
-        var frames = new FrameDecoder(settings.requestMaxBytes(), limits.memory(), responses::takesMore, closings);
-        var admission = new Admission(limits.count(), limits.roleOf(connection.listenerName()), closings, () -> {
+        var gate = secured == null || !secured.protocol().usesSasl()
+                ? null
+                : new LoginGate(secured, registry, connection, loginThread, closings, responses);
+        var frames = new FrameDecoder(
+                settings.requestMaxBytes(),
+                limits.memory(),
+                gate == null ? responses::takesMore : () -> gate.takesMore() && responses.takesMore(),
+                closings);
+        var role = limits.roleOf(connection.listenerName());
+        var admission = new Admission(limits.count(), role, secured != null, closings, () -> {
             frames.use(limits.ofNodes().frames());
             responses.use(limits.ofNodes());
         });
         responses.source(frames);
+
+        var pipeline = channel.pipeline();
         AddressGate.addTo(channel, connection, guards.quotas(), limits);
-        channel.pipeline().addLast(admission, new IdleCloser(settings.maxIdleMs(), limits.nanoTime()));
-        if (!TlsStage.addTo(channel, connection, guards.tls(), limits, requestThreads)) {
+        pipeline.addLast(admission, new IdleCloser(settings.maxIdleMs(), limits.nanoTime()));
+        if (!TlsStage.addTo(channel, connection, guards.tls(), limits, loginThread)) {
             // Under TLS, this would read ciphertext into the frames.
             channel.config().setRecvByteBufAllocator(new FrameReads(frames));
         }
-        channel.pipeline().addLast(frames, new RequestDecoder(registry, connection, admission, closings), responses);
+        var stranger = secured == null
+                ? null
+                : new Stranger(
+                        limits.strangers(connection.listenerName(), secured.maxFrameBytes()),
+                        secured,
+                        connection.clientAddress(),
+                        admission,
+                        closings);
+        if (stranger != null) {
+            pipeline.addLast(stranger);
+        }
+        pipeline.addLast(frames);
+        if (gate != null) {
+            gate.behind(admission, stranger, frames);
+            pipeline.addLast(gate);
+        }
+        pipeline.addLast(new RequestDecoder(registry, connection, admission, closings), responses);
     }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
@@ -22,6 +23,9 @@ import io.netty.channel.ChannelPromise;
  * <p>While earlier requests are unanswered, or other connections use the memory, the bytes that were already read wait
  * here, and nothing more is read. The connection is closed if the size is negative or above a limit, or if its frame
  * hardly advances while others wait for the memory.
+ *
+ * <p>A client that has not logged in takes none of the shared memory. Its frame grows as the bytes arrive, and {@link
+ * Strangers} limits those.
  */
 public final class FrameDecoder extends ChannelDuplexHandler {
     static final String MORE_MEMORY = "Raise -Xmx in KAFKA_HEAP_OPTS, or -XX:MaxDirectMemorySize where that is set,";
@@ -63,6 +67,10 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     private boolean disconnected;
     private boolean refused;
 
+    private int maxBytesOfStranger;
+    /** Gives the reason for a size above {@link #maxBytesOfStranger}; null unless the client has yet to log in. */
+    private IntFunction<String> ofStranger;
+
     /** Receives the reason when a connection is closed because of an invalid frame. */
     public interface Closings {
         /** @param why a sentence without a full stop, in which "it" is the other side */
@@ -85,9 +93,20 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         memory = other;
     }
 
-    /** Whether a frame that begins now may have to wait. */
+    /** Applies the rules for a client that has not logged in. */
+    void ofStranger(int maxBytes, IntFunction<String> explainSize) {
+        maxBytesOfStranger = maxBytes;
+        ofStranger = explainSize;
+    }
+
+    /** Ends the rules of {@link #ofStranger}. Precondition: no frame has begun. */
+    void ofKnownClient() {
+        ofStranger = null;
+    }
+
+    /** Whether a frame that begins now may have to wait, or must not take much memory. */
     boolean isShortOfMemory() {
-        return memory.isScarce();
+        return ofStranger != null || memory.isScarce();
     }
 
     @Override
@@ -185,7 +204,9 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         int size = sizeBytes;
         prefixBytes = 0;
         sizeBytes = 0;
-        if (size < 0 || size > maxSizeBytes) {
+        if (ofStranger != null && (size < 0 || size > maxBytesOfStranger)) {
+            refuse(ofStranger.apply(size));
+        } else if (size < 0 || size > maxSizeBytes) {
             refuse(closings.explainSize(size, maxSizeBytes));
         } else if (in.readableBytes() >= size) {
             context.fireChannelRead(new Frame(in.readRetainedSlice(size), Reservation.NONE));
@@ -201,6 +222,11 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     /** Makes room in the buffer for more bytes of the frame. Returns false if that must wait for memory. */
     private boolean hasRoom() {
         if (gathered != null && gathered.isWritable()) {
+            return true;
+        }
+        if (ofStranger != null) {
+            whole = Reservation.NONE;
+            allocate((int) Math.min(frameBytes, gathered == null ? UNCOUNTED_BYTES : 2L * gathered.capacity()));
             return true;
         }
         if (gathered == null && whole == null && !isSizeTrusted()) {
@@ -243,7 +269,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
 
     private void watchProgress() {
         checkedBytes = -1;
-        if (progressCheck == null && frameBytes > UNCOUNTED_BYTES && !context.isRemoved()) {
+        if (progressCheck == null && ofStranger == null && frameBytes > UNCOUNTED_BYTES && !context.isRemoved()) {
             checkProgressLater();
         }
     }

@@ -42,6 +42,11 @@ public final class IdleCloser extends ChannelInboundHandlerAdapter {
         context.fireChannelReadComplete();
     }
 
+    /** Counts as a read: a request that was read earlier has begun only now. */
+    void active() {
+        lastReadNanos = nanoTime.getAsLong();
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         if (check != null) {

@@ -32,7 +32,6 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
     private final Connection connection;
     private final Admission admission;
     private final ClosingLog closings;
-    private boolean admitted;
 
     RequestDecoder(HandlerRegistry registry, Connection connection, Admission admission, ClosingLog closings) {
         this.admission = admission;
@@ -58,8 +57,7 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
         if (request == null) {
             return;
         }
-        admitted = admitted || admission.admits(request.context().clientId());
-        if (admitted) {
+        if (admission.admits(request.context())) {
             context.fireChannelRead(request);
         } else {
             frame.release();

@@ -13,6 +13,7 @@ import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.Greeter;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
@@ -35,7 +36,7 @@ import io.barnabas.protocol.message.ApiVersionsResponse.ApiVersion;
  * bootstrap servers (KIP-1242). Kafka's controllers do not check the ids, so ours check only those that other nodes send
  * </ul>
  */
-public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
+public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Greeter {
     private static final Pattern SOFTWARE = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
     private static final int NO_NODE = -1;
@@ -92,21 +93,37 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
 
     @Override
     public CompletionStage<ApiVersionsResponse> handle(RequestContext context, ApiVersionsRequest request) {
+        var response = greet(context, request);
+        if (response.errorCode() == ErrorCode.NONE.code()) {
+            welcome(context, request);
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    @Override
+    public void welcome(RequestContext context, ApiVersionsRequest request) {
+        if (context.apiVersion() < 3) {
+            return;
+        }
+        context.connection().software(request.clientSoftwareName(), request.clientSoftwareVersion());
+        if (request.clientSoftwareName().equals(Peers.SOFTWARE_NAME) && Greeter.mayBeNode(context)) {
+            context.connection().markAsOfNode();
+            onNode.accept(context);
+        }
+    }
+
+    @Override
+    public ApiVersionsResponse greet(RequestContext context, ApiVersionsRequest request) {
         if (context.apiVersion() >= 3) {
             boolean namesOnlyOne = request.clusterId() == null != (request.nodeId() == NO_NODE);
             if (namesOnlyOne
                     || !SOFTWARE.matcher(request.clientSoftwareName()).matches()
                     || !SOFTWARE.matcher(request.clientSoftwareVersion()).matches()) {
-                return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_REQUEST));
+                return failure(context, request, ErrorCode.INVALID_REQUEST);
             }
             boolean isOfNode = request.clientSoftwareName().equals(Peers.SOFTWARE_NAME);
             if ((checksClients || isOfNode) && isMeantForAnother(request)) {
-                return CompletableFuture.completedFuture(failure(context, request, ErrorCode.REBOOTSTRAP_REQUIRED));
-            }
-            context.connection().software(request.clientSoftwareName(), request.clientSoftwareVersion());
-            if (isOfNode) {
-                context.connection().markAsOfNode();
-                onNode.accept(context);
+                return failure(context, request, ErrorCode.REBOOTSTRAP_REQUIRED);
             }
         }
         var response = new ApiVersionsResponse();
@@ -126,7 +143,7 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest> {
         if (context.apiVersion() >= 3) {
             features.describe(response, context.apiVersion() < 4);
         }
-        return CompletableFuture.completedFuture(response);
+        return response;
     }
 
     /**

@@ -14,7 +14,7 @@ import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.SaslAuthenticateRequest;
 import io.barnabas.protocol.message.SaslAuthenticateResponse;
 
-/** API 36 · SaslAuthenticate · v0–2. Always ILLEGAL_SASL_STATE, as in Kafka on a PLAINTEXT listener. */
+/** API 36 · SaslAuthenticate · v0–2. Only requests outside a login get here, so the answer is ILLEGAL_SASL_STATE. */
 final class SaslAuthenticateHandler implements Handler<SaslAuthenticateRequest> {
     @Override
     public ApiKey api() {

@@ -8,6 +8,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.UnsupportedLog;
 import io.barnabas.protocol.ErrorCode;
@@ -16,8 +17,8 @@ import io.barnabas.protocol.message.SaslHandshakeRequest;
 import io.barnabas.protocol.message.SaslHandshakeResponse;
 
 /**
- * API 17 · SaslHandshake · v0–1. Always ILLEGAL_SASL_STATE, as in Kafka on a PLAINTEXT listener. A client that wants to
- * log in sends this request first, so this handler logs a line for the operator.
+ * API 17 · SaslHandshake · v0–1. Only requests that begin no login get here, so the answer is ILLEGAL_SASL_STATE: the
+ * listener has no SASL, which the log tells the operator, or the client may not log in again now.
  */
 final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest> {
     private final UnsupportedLog unsupported;
@@ -38,8 +39,14 @@ final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest> {
 
     @Override
     public CompletionStage<SaslHandshakeResponse> handle(RequestContext context, SaslHandshakeRequest request) {
-        unsupported.sasl(context, request.mechanism());
-        return CompletableFuture.completedFuture(
-                new SaslHandshakeResponse().errorCode(ErrorCode.ILLEGAL_SASL_STATE.code()));
+        if (context.principal().proof() == Principal.Proof.NONE) {
+            unsupported.sasl(context, request.mechanism());
+        }
+        return CompletableFuture.completedFuture(failure(context, request, ErrorCode.ILLEGAL_SASL_STATE));
+    }
+
+    @Override
+    public SaslHandshakeResponse failure(RequestContext context, SaslHandshakeRequest request, ErrorCode error) {
+        return new SaslHandshakeResponse().errorCode(error.code());
     }
 }

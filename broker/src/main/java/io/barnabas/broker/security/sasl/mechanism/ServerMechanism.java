@@ -38,8 +38,22 @@ public interface ServerMechanism extends AutoCloseable {
     /**
      * The login has failed.
      *
-     * @param message for the client, as Kafka words it; null to close without a response, so that the client retries
+     * @param message for the client, as Kafka words it; empty for Kafka's general sentence; null to close without a
+     *     response, so that the client retries
      * @param reason for the log; it contains no secret
      */
-    record Refusal(String message, String reason) implements Step {}
+    record Refusal(String message, String reason) implements Step {
+        static final Refusal ACTS_AS_ANOTHER =
+                saying("Authentication failed: Client requested an authorization id that is different from username");
+
+        /** Tells the client only that its credentials are invalid. */
+        public static Refusal invalid(String reason) {
+            return new Refusal("", reason);
+        }
+
+        /** Tells the client and the log the same. */
+        public static Refusal saying(String message) {
+            return new Refusal(message, message);
+        }
+    }
 }

@@ -1,0 +1,158 @@
+package io.barnabas.broker.network;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The connections of one listener that have not logged in yet, and the limits of their number and their bytes. At a
+ * limit, an old connection makes room and never the new one, so that a flood cannot keep out those who log in promptly.
+ * Any thread.
+ *
+ * <p>Strangers share their file descriptors. If there are no more, a few strangers go without, as those that {@link
+ * Admission} has not decided on do.
+ */
+final class Strangers {
+    /** Enough for a whole login with a password. */
+    static final int FREE_BYTES = FrameDecoder.UNCOUNTED_BYTES;
+
+    private static final int WITHOUT_DESCRIPTOR = 16;
+    private static final int IPV6_NETWORK_BYTES = 8;
+
+    private final int most;
+    private final long mostBytes;
+    private final Slots descriptors;
+    private final Map<Stranger, Crowd> all = new HashMap<>();
+    private final Map<ByteBuffer, Crowd> byNetwork = new HashMap<>();
+    /** The largest comes first, and of equal ones the oldest. */
+    private final TreeSet<Crowd> crowds = new TreeSet<>(
+            Comparator.<Crowd>comparingInt(crowd -> -crowd.members.size()).thenComparingLong(crowd -> crowd.number));
+    /** The bytes of those that have sent more than {@link #FREE_BYTES}, in the order in which they did. */
+    private final Map<Stranger, Long> talkative = new LinkedHashMap<>();
+
+    private long crowdsEver;
+    private long bytes;
+    private int heldDescriptors;
+
+    /** The strangers from one address, or from one network of IPv6, in which a machine can choose its addresses. */
+    private static final class Crowd {
+        final ByteBuffer network;
+        final long number;
+        /** The oldest comes first. */
+        final Set<Stranger> members = new LinkedHashSet<>(2);
+
+        Crowd(ByteBuffer network, long number) {
+            this.network = network;
+            this.number = number;
+        }
+    }
+
+    Strangers(int most, int maxFrameBytes, Slots descriptors) {
+        this.most = most;
+        this.mostBytes = Math.max(2L * most * FREE_BYTES, 2L * maxFrameBytes);
+        this.descriptors = descriptors;
+    }
+
+    synchronized int size() {
+        return all.size();
+    }
+
+    /** Counts a new connection. Returns the one that must close for it, or null. */
+    synchronized Stranger enter(Stranger stranger, InetAddress address) {
+        Stranger oldest = null;
+        if (!makeRoom()) {
+            oldest = crowds.first().members.iterator().next();
+            remove(oldest);
+        }
+        var crowd = byNetwork.computeIfAbsent(networkOf(address), network -> new Crowd(network, crowdsEver++));
+        crowds.remove(crowd);
+        crowd.members.add(stranger);
+        crowds.add(crowd);
+        all.put(stranger, crowd);
+        return oldest;
+    }
+
+    private boolean makeRoom() {
+        if (all.size() >= Math.min(most, Math.max(WITHOUT_DESCRIPTOR, descriptors.limit() / 4))) {
+            return false;
+        }
+        if (descriptors.tryTake()) {
+            heldDescriptors++;
+        }
+        return all.size() < heldDescriptors + WITHOUT_DESCRIPTOR;
+    }
+
+    private static ByteBuffer networkOf(InetAddress address) {
+        var bytes = address.getAddress();
+        return ByteBuffer.wrap(bytes, 0, address instanceof Inet6Address ? IPV6_NETWORK_BYTES : bytes.length);
+    }
+
+    /** Notes how many bytes a stranger has sent in all. Returns those that must close for them. */
+    synchronized List<Stranger> hasSent(Stranger stranger, long totalBytes) {
+        var oldest = new ArrayList<Stranger>(0);
+        if (all.containsKey(stranger)) {
+            var before = talkative.put(stranger, totalBytes);
+            bytes += totalBytes - (before == null ? 0 : before);
+        }
+        while (bytes > mostBytes) {
+            var next = talkative.keySet().iterator().next();
+            leave(next);
+            oldest.add(next);
+        }
+        return oldest;
+    }
+
+    /** Forgets a connection that has closed. Idempotent. */
+    synchronized void leave(Stranger stranger) {
+        if (remove(stranger) && heldDescriptors > all.size()) {
+            heldDescriptors--;
+            descriptors.give();
+        }
+    }
+
+    /** What a connection that has logged in takes along. */
+    enum Farewell {
+        DESCRIPTOR,
+        NOTHING,
+        /** It had to make room a moment ago, and is being closed. */
+        TOO_LATE
+    }
+
+    /** Forgets a connection that has logged in. */
+    synchronized Farewell loggedIn(Stranger stranger) {
+        if (!remove(stranger)) {
+            return Farewell.TOO_LATE;
+        }
+        if (heldDescriptors == 0) {
+            return Farewell.NOTHING;
+        }
+        heldDescriptors--;
+        return Farewell.DESCRIPTOR;
+    }
+
+    private boolean remove(Stranger stranger) {
+        var crowd = all.remove(stranger);
+        if (crowd == null) {
+            return false;
+        }
+        crowds.remove(crowd);
+        crowd.members.remove(stranger);
+        if (crowd.members.isEmpty()) {
+            byNetwork.remove(crowd.network);
+        } else {
+            crowds.add(crowd);
+        }
+        var sent = talkative.remove(stranger);
+        bytes -= sent == null ? 0 : sent;
+        return true;
+    }
+}
