@@ -54,6 +54,13 @@
       <groupId>no.nav.security</groupId>
       <artifactId>mock-oauth2-server</artifactId>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <!-- SLF4J would choose it, and it writes into the output of Kafka's programs. -->
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
