@@ -108,10 +108,20 @@ final class KerberosTickets implements Renewal.Source<Subject> {
             }
             throw new IOException("The login at the Kerberos KDC failed (" + reason + ").", e);
         }
-        return subject.getPrivateCredentials(KerberosTicket.class).stream()
+        var granting = subject.getPrivateCredentials(KerberosTicket.class).stream()
                 .findFirst()
-                .map(granting -> new Ticket(subject, granting))
                 .orElseThrow(() -> new IOException("The login at the Kerberos KDC gave no ticket."));
+        if (latest != null && latest.subject().getPrincipals().equals(subject.getPrincipals())) {
+            // Known brokers stay within reach if the KDC goes away before the next connection.
+            latest.subject().getPrivateCredentials(KerberosTicket.class).stream()
+                    .filter(KerberosTickets::isValidForBroker)
+                    .forEach(subject.getPrivateCredentials()::add);
+        }
+        return new Ticket(subject, granting);
+    }
+
+    private static boolean isValidForBroker(KerberosTicket ticket) {
+        return ticket.isCurrent() && !String.valueOf(ticket.getServer()).startsWith("krbtgt/");
     }
 
     private static String reason(Exception failure) {
