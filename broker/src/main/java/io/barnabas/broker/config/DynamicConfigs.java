@@ -97,7 +97,8 @@ public final class DynamicConfigs {
     }
 
     /**
-     * Returns the reason to refuse these configs of a broker resource (INVALID_REQUEST); empty if they are valid.
+     * Returns the reason to refuse these configs of a broker resource (INVALID_REQUEST); empty if they are valid. Reads
+     * the stores of listeners whose TLS settings would change.
      *
      * @param current this node's configuration now
      * @param proposed all configs that the resource would have
@@ -205,6 +206,7 @@ public final class DynamicConfigs {
             checkCleanerThreads(current.intValue(CLEANER_THREADS), next.intValue(CLEANER_THREADS));
             checkLocalRetention(next, "log.local.retention.ms", "retention.ms", "log.retention.ms");
             checkLocalRetention(next, "log.local.retention.bytes", "retention.bytes", "log.retention.bytes");
+            TlsChecks.checkChange(current, next);
             return Optional.empty();
         } catch (ConfigException e) {
             return Optional.of(e.getMessage());

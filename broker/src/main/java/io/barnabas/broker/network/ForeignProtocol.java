@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 
+import io.barnabas.broker.config.SecurityProtocol;
+
 /** Recognises clients that speak another protocol, by the four bytes where a Kafka request has its size. */
 final class ForeignProtocol {
     private static final Set<String> HTTP_STARTS =
@@ -19,8 +21,23 @@ final class ForeignProtocol {
         if (firstBytes >>> 24 == TLS_HANDSHAKE && (firstBytes >>> 16 & 0xff) == TLS_MAJOR) {
             return Optional.of(
                     "it began a TLS handshake, but this listener is PLAINTEXT. Set security.protocol=PLAINTEXT in "
-                            + "the client");
+                            + "the client, or SASL_PLAINTEXT if the listener has SASL");
         }
+        return explainHttp(firstBytes);
+    }
+
+    static boolean beginsTls(byte first) {
+        return first == TLS_HANDSHAKE;
+    }
+
+    /** Returns a sentence for the log about a client that does not begin with the TLS that its listener needs. */
+    static String explainWithoutTls(int firstBytes, SecurityProtocol ofListener) {
+        return explainHttp(firstBytes)
+                .orElse("it did not begin a TLS handshake, but this listener is " + ofListener
+                        + ". Set security.protocol=" + ofListener + " in the client");
+    }
+
+    private static Optional<String> explainHttp(int firstBytes) {
         byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(firstBytes).array();
         if (HTTP_STARTS.contains(new String(bytes, StandardCharsets.US_ASCII))) {
             return Optional.of(

@@ -16,7 +16,7 @@ import io.netty.channel.ChannelHandlerContext;
 
 /**
  * Encodes responses to clients, and requests to other nodes: size, header, body. Records in files are sent directly from
- * the files (sendfile).
+ * the files (sendfile), or under TLS by {@link TlsWrites}.
  */
 public final class FrameEncoder {
     private static final int FIRST_BYTES = 256;

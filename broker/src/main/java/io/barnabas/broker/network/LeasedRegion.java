@@ -1,9 +1,11 @@
 package io.barnabas.broker.network;
 
+import java.io.EOFException;
 import java.io.IOException;
 
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.FileSource;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
 
 /**
@@ -16,6 +18,17 @@ final class LeasedRegion extends DefaultFileRegion {
     LeasedRegion(Chunk.FileRange range) throws IOException {
         super(range.source().channel(), range.position(), range.sizeBytes());
         this.source = range.source();
+    }
+
+    /** Appends the bytes from an offset in this range to a buffer, for connections that cannot use sendfile. */
+    void copyTo(ByteBuf target, long offset, int bytes) throws IOException {
+        for (int copied = 0; copied < bytes; ) {
+            int read = target.writeBytes(source.channel(), position() + offset + copied, bytes - copied);
+            if (read < 0) {
+                throw new EOFException("The log file was truncated while it was sent");
+            }
+            copied += read;
+        }
     }
 
     /** Ends the lease only. The file stays open, because others use it, too. */

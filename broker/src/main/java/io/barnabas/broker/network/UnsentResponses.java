@@ -80,7 +80,9 @@ final class UnsentResponses {
             if (pendingBytes == 0) {
                 queuedBytes = 0;
             }
-            hold(Math.min(queuedBytes, pendingBytes));
+            // Under TLS, a piece of the records waits in memory, too.
+            boolean encrypts = pendingBytes > queuedBytes && TlsWrites.isOf(channel);
+            hold(encrypts ? pendingBytes : Math.min(queuedBytes, pendingBytes));
             enforce();
         }
 

@@ -1,0 +1,20 @@
+package io.barnabas.broker.network.tls;
+
+import java.util.concurrent.Executor;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslHandler;
+
+/** Creates the TLS handlers for one version of a listener's stores. */
+interface Engines {
+    /** The name for the log. */
+    String name();
+
+    /** @param tasks runs the signatures and the checks of certificates */
+    SslHandler server(ByteBufAllocator buffers, Executor tasks);
+
+    SslHandler client(ByteBufAllocator buffers, String host, int port, Executor tasks);
+
+    /** No more handlers are created. Those that exist go on working. */
+    void release();
+}
