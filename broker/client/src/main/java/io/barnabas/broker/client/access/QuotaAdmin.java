@@ -1,0 +1,98 @@
+package io.barnabas.broker.client.access;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.AlterClientQuotasRequest;
+import io.barnabas.protocol.message.AlterClientQuotasResponse;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.DescribeClientQuotasRequest;
+import io.barnabas.protocol.message.DescribeClientQuotasResponse;
+
+/** Reads and changes quotas. All methods throw ApiException with the broker's error message. */
+public final class QuotaAdmin {
+    public static final String USER = "user";
+    public static final String CLIENT_ID = "client-id";
+    public static final String IP = "ip";
+
+    private static final byte EXACT_NAME = 0;
+    private static final byte DEFAULT_NAME = 1;
+    private static final byte ANY_NAME = 2;
+
+    private final Client client;
+
+    /**
+     * A user, client id or address.
+     *
+     * @param name none for any; the empty text for the default
+     */
+    public record Part(String type, Optional<String> name) {
+        private String nameOrNull() {
+            return name.filter(text -> !text.isEmpty()).orElse(null);
+        }
+
+        private byte match() {
+            return name.isEmpty() ? ANY_NAME : nameOrNull() == null ? DEFAULT_NAME : EXACT_NAME;
+        }
+    }
+
+    /**
+     * The quotas of an entity. Both maps have the order in which Kafka's script prints them.
+     *
+     * @param names the name of each part by its type; null for the default
+     */
+    public record Quotas(Map<String, String> names, Map<String, Double> values) {}
+
+    public QuotaAdmin(Client client) {
+        this.client = client;
+    }
+
+    /**
+     * The quotas of the entities that have these parts.
+     *
+     * @param strict whether to leave out entities with further parts
+     */
+    public List<Quotas> describe(List<Part> parts, boolean strict) {
+        var request = new DescribeClientQuotasRequest().strict(strict);
+        parts.forEach(part -> request.components()
+                .add(new DescribeClientQuotasRequest.ComponentData()
+                        .entityType(part.type())
+                        .matchType(part.match())
+                        .match(part.nameOrNull())));
+        DescribeClientQuotasResponse response = client.ask(request);
+        Client.check(response.errorCode(), response.errorMessage());
+        return response.entries().stream().map(QuotaAdmin::quotas).toList();
+    }
+
+    private static Quotas quotas(DescribeClientQuotasResponse.EntryData entry) {
+        Map<String, String> names = new HashMap<>();
+        entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
+        Map<String, Double> values = new HashMap<>(entry.values().size());
+        entry.values().forEach(value -> values.put(value.key(), value.value()));
+        return new Quotas(names, values);
+    }
+
+    /** Sets quotas of an entity, and deletes those whose value is null. */
+    public void alter(List<Part> parts, Map<String, Double> changes) {
+        if (!client.supports(ApiKey.ALTER_CLIENT_QUOTAS, 0)) {
+            throw new ApiException(
+                    ErrorCode.UNSUPPORTED_VERSION, "The node does not support ALTER_CLIENT_QUOTAS: it has no quotas.");
+        }
+        var entry = new AlterClientQuotasRequest.EntryData();
+        parts.forEach(part -> entry.entity()
+                .add(new AlterClientQuotasRequest.EntityData()
+                        .entityType(part.type())
+                        .entityName(part.nameOrNull())));
+        changes.forEach((key, value) -> {
+            var change = new AlterClientQuotasRequest.OpData().key(key);
+            entry.ops().add(value == null ? change.remove(true) : change.value(value));
+        });
+        AlterClientQuotasResponse response = client.ask(new AlterClientQuotasRequest().entries(List.of(entry)));
+        response.entries().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+    }
+}

@@ -1,0 +1,94 @@
+package io.barnabas.broker.client.access;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.security.Scram;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
+import io.barnabas.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialDeletion;
+import io.barnabas.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
+import io.barnabas.protocol.message.AlterUserScramCredentialsResponse;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.DescribeUserScramCredentialsRequest;
+import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse;
+
+/**
+ * Reads and changes the SCRAM credentials of users. Only a salted hash of a password leaves this program. All methods
+ * throw ApiException with the broker's error message.
+ */
+public final class UserAdmin {
+    private final Client client;
+
+    /** Changes of one user's credentials. Kafka takes only one of them in a request. */
+    public static final class Changes {
+        private final String user;
+        private final AlterUserScramCredentialsRequest request = new AlterUserScramCredentialsRequest();
+
+        public Changes(String user) {
+            this.user = user;
+        }
+
+        public Changes set(Scram mechanism, String password, int iterations) {
+            byte[] salt = Scram.newSalt();
+            request.upsertions()
+                    .add(new ScramCredentialUpsertion()
+                            .name(user)
+                            .mechanism(mechanism.type())
+                            .iterations(iterations)
+                            .salt(salt)
+                            .saltedPassword(mechanism.saltedPassword(password, salt, iterations)));
+            return this;
+        }
+
+        public Changes delete(Scram mechanism) {
+            request.deletions().add(new ScramCredentialDeletion().name(user).mechanism(mechanism.type()));
+            return this;
+        }
+    }
+
+    public UserAdmin(Client client) {
+        this.client = client;
+    }
+
+    /** The mechanisms of each user with their iterations, in the order of the response. */
+    public Map<String, Map<Scram, Integer>> all() {
+        return describe(null);
+    }
+
+    /** The mechanisms of one user with their iterations; empty if there is no such user. */
+    public Map<Scram, Integer> mechanisms(String user) {
+        return describe(List.of(new DescribeUserScramCredentialsRequest.UserName().name(user)))
+                .getOrDefault(user, Map.of());
+    }
+
+    private Map<String, Map<Scram, Integer>> describe(List<DescribeUserScramCredentialsRequest.UserName> users) {
+        DescribeUserScramCredentialsResponse response =
+                client.ask(new DescribeUserScramCredentialsRequest().users(users));
+        Client.check(response.errorCode(), response.errorMessage());
+        Map<String, Map<Scram, Integer>> found = new LinkedHashMap<>();
+        for (var result : response.results()) {
+            if (result.errorCode() != ErrorCode.RESOURCE_NOT_FOUND.code()) {
+                Client.check(result.errorCode(), result.errorMessage());
+                Map<Scram, Integer> mechanisms = new LinkedHashMap<>();
+                result.credentialInfos().forEach(info -> Scram.ofType(info.mechanism())
+                        .ifPresent(mechanism -> mechanisms.put(mechanism, info.iterations())));
+                found.put(result.user(), mechanisms);
+            }
+        }
+        return found;
+    }
+
+    public void alter(Changes changes) {
+        if (!client.supports(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, 0)) {
+            throw new ApiException(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "The node does not support ALTER_USER_SCRAM_CREDENTIALS: it has no users.");
+        }
+        AlterUserScramCredentialsResponse response = client.ask(changes.request);
+        response.results().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+    }
+}
