@@ -20,6 +20,7 @@ final class OwnScripts {
             Program.CONSOLE_CONSUMER,
             Program.CONSUMER_GROUPS,
             Program.CONFIGS,
+            Program.ACLS,
             Program.CLUSTER,
             Program.METADATA_QUORUM,
             Program.GET_OFFSETS);

@@ -29,7 +29,7 @@ class ScriptFlagsIT {
     private static final Pattern COMMANDS = Pattern.compile("\\{([-a-z,]+)}");
 
     @ParameterizedTest
-    @EnumSource(names = {"TOPICS", "CONFIGS", "CONSUMER_GROUPS", "GET_OFFSETS", "BROKER_API_VERSIONS"})
+    @EnumSource(names = {"TOPICS", "CONFIGS", "ACLS", "CONSUMER_GROUPS", "GET_OFFSETS", "BROKER_API_VERSIONS"})
     void scriptsWithOptions(Program program) {
         var kafkas = InThisJvm.run(program, "", "--help");
         var ours = OwnScripts.run(program, "", List.of("--help"));

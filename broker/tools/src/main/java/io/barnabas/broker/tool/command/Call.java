@@ -1,15 +1,23 @@
 package io.barnabas.broker.tool.command;
 
+import java.io.IOException;
 import java.io.PrintStream;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Table;
+import io.barnabas.broker.tool.security.ClientFile;
+import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import joptsimple.OptionParser;
 import joptsimple.OptionSet;
 
@@ -21,17 +29,25 @@ final class Call implements AutoCloseable {
     private static final String KAFKAS_NAME_FOR_SERVER = "bootstrap-server";
 
     private static final String JSON = "json";
+    private static final String COMMAND_CONFIG = "command-config";
+    private static final String SERVER_VARIABLE = "BARNABAS_SERVER";
     private static final String DEFAULT_SERVER = "localhost:9092";
     private static final int DEFAULT_PORT = 9092;
     private static final int RETRY_MS = 10_000;
 
+    private final String command;
     private final OptionSet options;
     private final List<String> words;
     private final Streams streams;
+    private final Set<String> explained = new HashSet<>();
+    private ClientFile clientFile;
+    private ClientSecurity security = ClientSecurity.NONE;
     private Client client;
     private Topics topics;
+    private int exitCode;
 
-    Call(OptionSet options, List<String> words, Streams streams) {
+    Call(String command, OptionSet options, List<String> words, Streams streams) {
+        this.command = command;
         this.options = options;
         this.words = words;
         this.streams = streams;
@@ -41,9 +57,15 @@ final class Call implements AutoCloseable {
     static void declare(OptionParser parser) {
         parser.acceptsAll(
                         List.of(SERVER, KAFKAS_NAME_FOR_SERVER),
-                        "a broker of the cluster; $BARNABAS_SERVER or " + DEFAULT_SERVER + " if not given")
+                        "a broker of the cluster; if not given, $BARNABAS_SERVER, that of the client file, or "
+                                + DEFAULT_SERVER)
                 .withRequiredArg()
                 .describedAs("HOST:PORT");
+        parser.accepts(
+                        COMMAND_CONFIG,
+                        "a Kafka client file for TLS and SASL; $" + ClientFile.VARIABLE + " if not given")
+                .withRequiredArg()
+                .describedAs("FILE");
         parser.accepts(HELP, "shows this help");
     }
 
@@ -92,17 +114,62 @@ final class Call implements AutoCloseable {
         return streams.out();
     }
 
+    private Optional<String> clientFileName() {
+        return value(COMMAND_CONFIG).or(() -> Optional.ofNullable(System.getenv(ClientFile.VARIABLE))
+                .filter(name -> !name.isEmpty()));
+    }
+
+    ClientFile clientFile() {
+        if (clientFile == null) {
+            var name = clientFileName();
+            try {
+                clientFile = name.isPresent() ? ClientFile.read(name.get()) : ClientFile.NONE;
+            } catch (IOException e) {
+                throw new ApiException(ErrorCode.INVALID_CONFIG, e.getMessage());
+            }
+        }
+        return clientFile;
+    }
+
+    /** Whether the user has said anything about how to reach the cluster. */
+    boolean namesCluster() {
+        return has(SERVER)
+                || System.getenv(SERVER_VARIABLE) != null
+                || clientFileName().isPresent();
+    }
+
+    String servers() {
+        return value(SERVER)
+                .or(() -> Optional.ofNullable(System.getenv(SERVER_VARIABLE)))
+                .or(() -> clientFile().servers())
+                .orElse(DEFAULT_SERVER);
+    }
+
     Client client() {
         if (client == null) {
-            String server = value(SERVER)
-                    .or(() -> Optional.ofNullable(System.getenv("BARNABAS_SERVER")))
-                    .orElse(DEFAULT_SERVER);
+            var bootstrap = Addresses.parse(servers(), DEFAULT_PORT);
+            security = clientFile().security(streams.err()::println);
             // bin/barnabas sets this after it has waited for the build of a broker that starts next.
             int connectMs = Integer.getInteger("barnabas.connect.ms", 0);
-            client = new Client(Addresses.parse(server, DEFAULT_PORT), "barnabas", connectMs, RETRY_MS);
+            var clientId = clientFile().get("client.id").orElse("barnabas");
+            client = new Client(bootstrap, clientId, Client.Limits.patient(connectMs, RETRY_MS), security);
             client.onLongWait(streams.err()::println);
         }
         return client;
+    }
+
+    /** If the error is a refusal, says on the standard error which right is missing, but only once. */
+    void explain(ErrorCode error) {
+        MissingRight.explain(error, List.of(command)).filter(explained::add).ifPresent(streams.err()::println);
+    }
+
+    /** Sets the exit code for an answer that is no error, but that a script must tell from the usual one. */
+    void endWith(int code) {
+        exitCode = code;
+    }
+
+    int exitCode() {
+        return exitCode;
     }
 
     Topics topics() {
@@ -131,5 +198,6 @@ final class Call implements AutoCloseable {
         if (client != null) {
             client.close();
         }
+        security.close();
     }
 }

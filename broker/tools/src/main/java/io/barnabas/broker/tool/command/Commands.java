@@ -16,7 +16,7 @@ import joptsimple.OptionSet;
 public final class Commands {
     /** The first words of all commands. */
     static final List<String> FAMILIES =
-            List.of("topic", "produce", "consume", "group", "groups", "config", "completion");
+            List.of("topic", "produce", "consume", "group", "groups", "config", "user", "acl", "completion");
 
     private Commands() {}
 
@@ -29,6 +29,8 @@ public final class Commands {
             case "group" -> GroupCommands.ALL;
             case "groups" -> List.of(RebalancesCommand.GROUPS);
             case "config" -> ConfigCommands.ALL;
+            case "user" -> UserCommands.ALL;
+            case "acl" -> AclCommands.ALL;
             case "completion" -> List.of(CompletionCommand.COMPLETION);
             default -> throw new IllegalArgumentException("There is no command " + word + ".");
         };
@@ -38,7 +40,7 @@ public final class Commands {
      * Runs a command.
      *
      * @param arguments the words of its name, then everything else
-     * @return the exit code: 0, or 1 after an error, which the standard error explains
+     * @return the exit code: 0, or 1 after an error, which the standard error explains; 2 if "acl check" says no
      */
     public static int run(List<String> arguments, Streams raw) {
         var streams = raw.escaping(arguments.get(0).equals("consume"));
@@ -96,17 +98,31 @@ public final class Commands {
                 Help.print(parser, streams.out());
                 return 0;
             }
-            try (var call = new Call(options, words(command, options), streams)) {
-                command.action().run(call);
+            try (var call = new Call(command.name(), options, words(command, options), streams)) {
+                return act(command, call);
             }
-            return 0;
         } catch (OptionException e) {
             problem = explain(e, parser) + "\nusage: barnabas " + usage(command);
         } catch (IllegalArgumentException e) {
             problem = e.getMessage() + "\nusage: barnabas " + usage(command);
-        } catch (ApiException | IOException e) {
+        } catch (IOException e) {
             problem = e.getMessage();
         }
+        return fail(command, problem, streams);
+    }
+
+    private static int act(Command command, Call call) throws IOException {
+        try {
+            command.action().run(call);
+            return call.exitCode();
+        } catch (ApiException e) {
+            int code = fail(command, e.getMessage(), call.streams());
+            call.explain(e.error());
+            return code;
+        }
+    }
+
+    private static int fail(Command command, String problem, Streams streams) {
         streams.out().flush();
         streams.err().println("barnabas " + command.name() + ": " + problem);
         return 1;

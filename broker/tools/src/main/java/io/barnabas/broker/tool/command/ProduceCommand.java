@@ -139,8 +139,11 @@ final class ProduceCommand {
                 progress.at(writer.acknowledged());
                 return !isHopeless;
             });
-        } catch (IllegalArgumentException | IOException | ApiException e) {
+        } catch (IllegalArgumentException | IOException e) {
             problem = e.getMessage();
+        } catch (ApiException e) {
+            problem = e.getMessage();
+            call.explain(e.error());
         } catch (OutOfMemoryError e) {
             problem = Heap.exhausted(e).getMessage();
         }
@@ -159,6 +162,7 @@ final class ProduceCommand {
     private void report(List<Long> numbers, ApiException cause) {
         progress.end();
         call.streams().err().println(LineFeed.describeLoss(numbers, cause));
+        call.explain(cause.error());
         isHopeless |= !ABOUT_ONE_RECORD.contains(cause.error());
     }
 

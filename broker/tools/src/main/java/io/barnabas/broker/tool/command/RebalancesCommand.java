@@ -70,7 +70,7 @@ final class RebalancesCommand {
         try {
             found = ClusterRebalances.ask(call.client(), group, call.streams().err()::println);
         } catch (ApiException noBroker) {
-            if (call.has(Call.SERVER) || System.getenv("BARNABAS_SERVER") != null) {
+            if (call.namesCluster() || noBroker.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
                 throw noBroker;
             }
             // Earlier releases asked only here, so scripts name no server for a broker on another port.

@@ -77,7 +77,7 @@ final class TopicCommands {
                     topic.partitions().size(),
                     topic.partitions().get(0).replicaNodes().size(),
                     partitions.size() < topic.partitions().size() ? null : sum(partitions, counts),
-                    new Size(sum(all(topic), sizes)));
+                    size(all(topic), sizes));
         }
         if (table.isEmpty() && !call.wantsJson()) {
             call.streams().err().println("There are no topics yet.");
@@ -116,6 +116,11 @@ final class TopicCommands {
         return counts;
     }
 
+    /** Null if no broker has told it, as for a user who may not describe the cluster. */
+    private static Size size(Collection<TopicPartition> partitions, Map<TopicPartition, Long> sizes) {
+        return sizes.isEmpty() ? null : new Size(sum(partitions, sizes));
+    }
+
     private static long sum(Collection<TopicPartition> partitions, Map<TopicPartition, Long> values) {
         return partitions.stream()
                 .mapToLong(partition -> values.getOrDefault(partition, 0L))
@@ -140,7 +145,7 @@ final class TopicCommands {
                     partition.isrNodes(),
                     first.get(id),
                     end.get(id),
-                    new Size(sizes.getOrDefault(id, 0L)));
+                    size(List.of(id), sizes));
         }
         if (call.wantsJson()) {
             Map<String, Object> whole = new LinkedHashMap<>();

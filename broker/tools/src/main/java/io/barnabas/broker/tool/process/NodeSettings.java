@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.config.ConfigFile;
+import io.barnabas.broker.config.ConfigProviders;
 import io.barnabas.broker.config.ConfigTable;
 
 /**
@@ -25,7 +26,7 @@ public record NodeSettings(Map<String, String> values) {
     public static NodeSettings read(Path file, Map<String, String> overrides) {
         var values = new HashMap<>(ConfigFile.read(file));
         values.putAll(overrides);
-        return new NodeSettings(values);
+        return new NodeSettings(ConfigProviders.resolve(values, System.getenv()).values());
     }
 
     /** Turns words of the form KEY=VALUE into a map. The last value of a key counts. */

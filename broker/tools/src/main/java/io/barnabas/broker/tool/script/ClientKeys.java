@@ -98,7 +98,10 @@ final class ClientKeys {
 
     /** Whether some kind of client knows a key. Those for TLS and SASL do nothing as long as the protocol is PLAINTEXT. */
     static boolean isKnown(String key) {
-        return KEYS.containsKey(key) || key.startsWith("ssl.") || key.startsWith("sasl.");
+        return KEYS.containsKey(key)
+                || key.startsWith("ssl.")
+                || key.startsWith("sasl.")
+                || key.startsWith("config.providers.");
     }
 
     /** What a client of this kind expects instead of a value; empty if it accepts the value. */

@@ -1,37 +1,29 @@
 package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.tool.script.ClientKeys.Kind;
+import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 
 /**
  * Settings of Kafka's clients that somebody passes to a script. They are trimmed and checked as by those clients. An
  * unknown key only gets a warning. A setting that the script cannot obey is refused, if ignoring it could do harm.
  */
 final class ClientSettings {
-    private static final int MAX_FILE_BYTES = 1 << 20;
+
     private static final int API_TIMEOUT_MS = 60_000;
-    private static final String SECURITY = "security.protocol";
-    private static final String UTF_8_MARK = "\u00EF\u00BB\u00BF";
 
     private final Map<String, String> values = new TreeMap<>();
 
@@ -58,7 +50,7 @@ final class ClientSettings {
      * @throws UnsupportedOperationException for a setting that is not supported
      */
     static ClientSettings checked(ScriptCall call, Kind kind, Map<String, String> given) {
-        var settings = new ClientSettings(given);
+        var settings = new ClientSettings(ClientFile.of(given).values());
         settings.values.forEach((key, value) -> {
             var expected = ClientKeys.objection(kind, key, value);
             if (expected.isPresent()) {
@@ -71,10 +63,7 @@ final class ClientSettings {
                                 + Spelling.suggestion(key, ClientKeys.names()));
             }
         });
-        if (!settings.get(SECURITY).orElse("PLAINTEXT").equalsIgnoreCase("PLAINTEXT")) {
-            settings.refuse(call, SECURITY);
-        }
-        settings.refuse(call, "config.providers", "security.providers");
+        settings.refuse(call, "security.providers");
         if (kind != Kind.ADMIN) {
             settings.refuse(call, "interceptor.classes");
         }
@@ -96,34 +85,7 @@ final class ClientSettings {
 
     /** The settings in a properties file; empty if there is no file. */
     static Map<String, String> properties(Optional<String> file) throws IOException {
-        var properties = new Properties();
-        if (file.isPresent()) {
-            try {
-                properties.load(new StringReader(text(Path.of(file.get()))));
-            } catch (NoSuchFileException e) {
-                throw new IOException("There is no file " + file.get() + ".", e);
-            } catch (IOException | IllegalArgumentException e) {
-                throw new IOException("The file " + file.get() + " cannot be read: " + e.getMessage(), e);
-            }
-        }
-        Map<String, String> values = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
-        return values;
-    }
-
-    /** Kafka reads ISO 8859-1, so the same bytes must name the same group here. Windows may add a byte order mark. */
-    private static String text(Path file) throws IOException {
-        try (var in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-            if (bytes.length > MAX_FILE_BYTES) {
-                throw new IOException("it has more than " + MAX_FILE_BYTES + " bytes.");
-            }
-            var text = new String(bytes, ISO_8859_1);
-            if (text.startsWith("\u00FF\u00FE") || text.startsWith("\u00FE\u00FF")) {
-                return new String(bytes, UTF_16);
-            }
-            return text.startsWith(UTF_8_MARK) ? text.substring(UTF_8_MARK.length()) : text;
-        }
+        return file.isPresent() ? ClientFile.properties(file.get()) : new HashMap<>();
     }
 
     /** Parses "key=value". As in Kafka's scripts, a key alone has an empty value. */
@@ -148,12 +110,15 @@ final class ClientSettings {
      *
      * @param clientId used if the settings have none
      */
-    Client adminClient(List<HostPort> bootstrap, String clientId) {
+    Client adminClient(ScriptCall call, List<HostPort> bootstrap, String clientId) {
         int requestMs = count("request.timeout.ms", Client.REQUEST_TIMEOUT_MS);
         int limitMs = count("default.api.timeout.ms", Math.max(API_TIMEOUT_MS, requestMs));
         int responseMs = has("request.timeout.ms") ? requestMs : limitMs;
         return new Client(
-                bootstrap, get("client.id").orElse(clientId), new Client.Limits(limitMs, limitMs, responseMs, limitMs));
+                bootstrap,
+                get("client.id").orElse(clientId),
+                new Client.Limits(limitMs, limitMs, responseMs, limitMs),
+                security(call));
     }
 
     /** Creates the client of a console script, whose writer or reader has time limits of its own. */
@@ -163,12 +128,18 @@ final class ClientSettings {
             var client = new Client(
                     Addresses.parse(call.value("bootstrap-server").orElseThrow(), 0),
                     get("client.id").orElse(clientId),
-                    Client.Limits.within(responseMs));
+                    Client.Limits.within(responseMs),
+                    security(call));
             client.onLongWait(call.streams().err()::println);
             return client;
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage());
         }
+    }
+
+    private ClientSecurity security(ScriptCall call) {
+        return call.closesLater(
+                ClientFile.resolved(values).security(call.streams().err()::println));
     }
 
     boolean has(String key) {

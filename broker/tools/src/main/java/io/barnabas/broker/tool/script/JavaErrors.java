@@ -22,7 +22,9 @@ final class JavaErrors {
             return "org.apache.kafka.common.errors.GroupNotEmptyException";
         }
         var name = new StringBuilder("org.apache.kafka.common.errors.");
-        for (var word : error.name().split("_")) {
+        for (var word : error.name()
+                .replaceFirst("(AUTHORIZATION|AUTHENTICATION)_FAILED", "$1")
+                .split("_", -1)) {
             name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
         }
         return name.append("Exception").toString();

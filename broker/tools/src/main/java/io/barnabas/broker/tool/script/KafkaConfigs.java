@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
 
+import io.barnabas.broker.tool.terminal.TextFile;
 import joptsimple.OptionParser;
 
 /** {@code kafka-configs.sh}. */

@@ -135,6 +135,7 @@ final class KafkaConsoleConsumer implements Script {
         } catch (ApiException e) {
             // Kafka's script also ends with 0 here.
             call.streams().err().println("ERROR " + e.getMessage());
+            call.explain(e.error());
         } finally {
             call.out().flush();
             call.streams().err().println("Processed a total of " + loop.count() + " messages");

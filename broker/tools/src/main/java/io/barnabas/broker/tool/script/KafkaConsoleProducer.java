@@ -94,12 +94,11 @@ final class KafkaConsoleProducer implements Script {
 
         var err = call.streams().err();
         try (var client = settings.consoleClient(call, "console-producer", RESPONSE_MS)) {
-            var writer = new TopicWriter(
-                    client,
-                    new Topics(client),
-                    reading.get("topic"),
-                    writing,
-                    (numbers, cause) -> err.println("ERROR " + LineFeed.describeLoss(numbers, cause)));
+            var writer =
+                    new TopicWriter(client, new Topics(client), reading.get("topic"), writing, (numbers, cause) -> {
+                        err.println("ERROR " + LineFeed.describeLoss(numbers, cause));
+                        call.explain(cause.error());
+                    });
             return copy(new RecordLines(call.streams().in(), format(reading)), writer, call);
         } catch (IllegalArgumentException e) {
             err.println(e.getMessage());

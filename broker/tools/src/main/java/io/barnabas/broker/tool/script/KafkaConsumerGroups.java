@@ -113,6 +113,7 @@ final class KafkaConsumerGroups implements Script {
             }
         } catch (ApiException e) {
             error(call, "Executing consumer group command failed due to " + e.getMessage());
+            call.explain(e.error());
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage());
         }
@@ -227,6 +228,7 @@ final class KafkaConsumerGroups implements Script {
                 deleted.add("'" + group + "'");
             } catch (ApiException e) {
                 failed.put(group, e);
+                call.explain(e.error());
             }
         }
         if (failed.isEmpty()) {
@@ -267,6 +269,7 @@ final class KafkaConsumerGroups implements Script {
             whole = e.error();
             partitions.forEach(partition -> problems.put(partition, JavaErrors.describe(e.error())));
         }
+        call.explain(whole);
         switch (whole) {
             case NONE -> call.out().println("Request succeeded for deleting offsets from group " + group + ".");
             case GROUP_SUBSCRIBED_TO_TOPIC, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION ->

@@ -92,6 +92,9 @@ final class KafkaTopics implements Script {
             return 0;
         } catch (ApiException | IllegalArgumentException | OptionException e) {
             call.out().println("Error while executing topic command : " + e.getMessage());
+            if (e instanceof ApiException refusal) {
+                call.explain(refusal.error());
+            }
             return 1;
         }
     }

@@ -22,6 +22,7 @@ import de.siegmar.fastcsv.reader.FieldModifier;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import de.siegmar.fastcsv.writer.QuoteStrategy;
+import io.barnabas.broker.tool.terminal.TextFile;
 import io.barnabas.protocol.TopicPartition;
 
 /**

@@ -2,15 +2,21 @@ package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.broker.tool.terminal.Subcommands;
+import io.barnabas.protocol.ErrorCode;
 import joptsimple.OptionParser;
 import joptsimple.OptionSet;
 
@@ -26,6 +32,8 @@ final class ScriptCall implements AutoCloseable {
     private final Subcommands.Parsed command;
 
     private final Streams streams;
+    private final Set<String> explained = new HashSet<>();
+    private ClientSecurity security = ClientSecurity.NONE;
     private Client client;
     private Topics topics;
 
@@ -163,7 +171,7 @@ final class ScriptCall implements AutoCloseable {
     /** Like Kafka's programs, waits for a broker that is still starting. */
     Client connect(ClientSettings settings) {
         if (client == null) {
-            client = settings.adminClient(addresses(), script);
+            client = settings.adminClient(this, addresses(), script);
             client.onLongWait(streams.err()::println);
             if (hasControllers()) {
                 client.useControllers();
@@ -188,6 +196,27 @@ final class ScriptCall implements AutoCloseable {
         }
     }
 
+    /** Takes over the security of this call's client, and returns it. */
+    ClientSecurity closesLater(ClientSecurity ofClient) {
+        security = ofClient;
+        return ofClient;
+    }
+
+    /** If the error is a refusal, says on the standard error which right is missing, but only once. */
+    void explain(ErrorCode error) {
+        List<String> tasks = new ArrayList<>();
+        // A controller describes the cluster only to those who may alter it, and that is the first request.
+        if (hasControllers()) {
+            tasks.add(CONTROLLER);
+        }
+        inOrder().forEach(option -> tasks.add(script + " --" + option));
+        tasks.add(command == null ? script : script + " " + command());
+        MissingRight.explain(error, tasks).filter(explained::add).ifPresent(sentence -> {
+            out().flush();
+            streams.err().println(sentence);
+        });
+    }
+
     /** To be called after {@link #client}. */
     Topics topics() {
         if (topics == null) {
@@ -201,5 +230,6 @@ final class ScriptCall implements AutoCloseable {
         if (client != null) {
             client.close();
         }
+        security.close();
     }
 }

@@ -25,6 +25,7 @@ public final class Scripts {
             case "kafka-broker-api-versions" -> new KafkaBrokerApiVersions();
             case "kafka-consumer-groups" -> new KafkaConsumerGroups();
             case "kafka-configs" -> new KafkaConfigs();
+            case "kafka-acls" -> new KafkaAcls();
             case "kafka-cluster" -> new KafkaCluster();
             case "kafka-metadata-quorum" -> new KafkaMetadataQuorum();
             case "kafka-get-offsets" -> new KafkaGetOffsets();
@@ -47,12 +48,23 @@ public final class Scripts {
             return script.commands().isEmpty()
                     ? runWithOptions(name, script, arguments, streams)
                     : runWithCommand(name, script, arguments, streams);
-        } catch (ApiException | IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException e) {
             streams.out().flush();
             streams.err().println(e.getMessage());
             return 1;
         } finally {
             streams.out().flush();
+        }
+    }
+
+    private static int run(Script script, ScriptCall call) throws IOException {
+        try {
+            return script.run(call);
+        } catch (ApiException e) {
+            call.out().flush();
+            call.streams().err().println(e.getMessage());
+            call.explain(e.error());
+            return 1;
         }
     }
 
@@ -70,7 +82,7 @@ public final class Scripts {
                 return 0;
             }
             if (!call.has(HELP) && !arguments.isEmpty()) {
-                return script.run(call);
+                return run(script, call);
             }
         } catch (UsageException | OptionException e) {
             problem = e.getMessage();
@@ -89,7 +101,7 @@ public final class Scripts {
             return 0;
         }
         try (var call = new ScriptCall(name, commands.parse(arguments), streams)) {
-            return script.run(call);
+            return run(script, call);
         } catch (UsageException | Subcommands.Mistake e) {
             commands.printMistake(e.getMessage(), streams.err());
             return 1;

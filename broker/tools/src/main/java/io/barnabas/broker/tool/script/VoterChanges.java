@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AddRaftVoterRequest;
@@ -24,8 +26,8 @@ import io.barnabas.protocol.message.RemoveRaftVoterResponse;
 /** The commands add-controller and remove-controller of {@code kafka-metadata-quorum.sh}. */
 final class VoterChanges {
     /** The keys of a controller's configuration that also apply to the client. */
-    private static final List<String> CLIENT_KEYS =
-            List.of("client.id", "default.api.timeout.ms", "request.timeout.ms", "security.protocol");
+    private static final Pattern CLIENT_KEYS =
+            Pattern.compile("client\\.id|(default\\.api|request)\\.timeout\\.ms|security\\.protocol|(ssl|sasl)\\..*");
 
     private VoterChanges() {}
 
@@ -33,7 +35,7 @@ final class VoterChanges {
         String file = call.value("command-config")
                 .orElseThrow(() -> new UsageException(
                         "add-controller needs --command-config with the configuration file of the new controller."));
-        var config = ClientSettings.properties(Optional.of(file));
+        var config = ClientFile.read(file).values();
         String id = required(config, file, "node.id");
         if (!id.matches("\\d{1,9}") || !required(config, file, "process.roles").contains("controller")) {
             throw new IOException(file + " must have a number as node.id, and controller in process.roles.");
@@ -44,7 +46,8 @@ final class VoterChanges {
                 .voterId(Integer.parseInt(id))
                 .voterDirectoryId(directoryId(config, file))
                 .listeners(listeners(config, file));
-        var settings = CLIENT_KEYS.stream().filter(config::containsKey).map(key -> key + "=" + config.get(key));
+        var settings =
+                config.keySet().stream().filter(CLIENT_KEYS.asMatchPredicate()).map(key -> key + "=" + config.get(key));
         var client = call.connect(ClientSettings.read(call, Optional.empty(), settings.toList()));
         if (!call.has("dry-run")) {
             AddRaftVoterResponse response = client.ask(request);

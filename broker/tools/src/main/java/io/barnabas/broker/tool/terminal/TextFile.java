@@ -1,10 +1,12 @@
-package io.barnabas.broker.tool.script;
+package io.barnabas.broker.tool.terminal;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Reads a file that an option names, in the encodings in which editors and shells save text. */
-final class TextFile {
+public final class TextFile {
     private static final int MAX_MIB = 64;
     private static final int MAX_BYTES = MAX_MIB << 20;
     private static final char BYTE_ORDER_MARK = 0xfeff;
@@ -21,16 +23,29 @@ final class TextFile {
     private TextFile() {}
 
     /** Returns the text, or throws an exception with a sentence that names the file. */
-    static String read(String name) throws IOException {
-        byte[] bytes;
+    public static String read(String name) throws IOException {
         try (var in = Files.newInputStream(Path.of(name))) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
+            return read(in, name);
         } catch (NoSuchFileException e) {
             throw new IOException("There is no file " + name + ".", e);
         } catch (AccessDeniedException e) {
             throw new IOException("You have no permission to read " + name + ".", e);
+        } catch (FileSystemException e) {
+            throw unreadable(name, e);
+        }
+    }
+
+    private static IOException unreadable(String name, IOException cause) {
+        return new IOException(name + " cannot be read: " + cause.getMessage() + ".", cause);
+    }
+
+    /** Reads a stream to its end. The name is for the errors. */
+    public static String read(InputStream in, String name) throws IOException {
+        byte[] bytes;
+        try {
+            bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (IOException e) {
-            throw new IOException(name + " cannot be read: " + e.getMessage() + ".", e);
+            throw unreadable(name, e);
         }
         if (bytes.length > MAX_BYTES) {
             throw new IOException(name + " is larger than the limit of " + MAX_MIB + " MiB.");

@@ -1,0 +1,197 @@
+package io.barnabas.broker.tool.command;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.access.Acl;
+import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.client.access.PatternType;
+import io.barnabas.broker.client.access.ResourcePattern;
+import io.barnabas.broker.client.acl.Decision;
+import io.barnabas.broker.client.acl.Decision.WithoutAcl;
+import io.barnabas.broker.client.acl.Host;
+import io.barnabas.broker.client.acl.Rule;
+import io.barnabas.broker.client.acl.Rules;
+import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.Json;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+
+/** {@code barnabas acl check}: applies a broker's own rules to the ACLs and settings that the cluster reports. */
+final class AclCheck {
+    static final Command CHECK = new Command(
+            "acl check",
+            "USER OPERATION RESOURCE",
+            "Says whether a user may do something, and which rule decides. The exit code is 0 if so, and 2 if not.",
+            parser -> {
+                Call.json(parser);
+                parser.accepts(AclCommands.HOST, "the IP address of the client")
+                        .withRequiredArg()
+                        .describedAs("ADDRESS");
+            },
+            call -> new AclCheck(call).run());
+
+    private static final int DENIED = 2;
+    private static final String SUPER_USERS = "super.users";
+    private static final String OPEN = "allow.everyone.if.no.acl.found";
+
+    /** An ACL with this host counts as an ACL of its resource, but matches no client. */
+    private static final String NOWHERE = "nowhere";
+
+    private final Call call;
+    private final String principal;
+    private final ResourcePattern resource;
+    private final Operation operation;
+    private final Optional<InetAddress> address;
+    private final List<String> notes = new ArrayList<>();
+
+    private record Verdict(boolean allows, String decidedBy, String reason, Optional<Acl> acl) {}
+
+    private AclCheck(Call call) {
+        this.call = call;
+        principal = AclWords.principal(call.words().get(0));
+        resource = AclWords.resource(call.words().get(2));
+        operation = AclWords.operation(call.words().get(1), resource.type());
+        address = call.value(AclCommands.HOST).map(AclWords::address);
+        if (operation == Operation.ALL
+                || resource.patternType() == PatternType.PREFIXED
+                || resource.name().equals(Acl.WILDCARD)) {
+            throw new IllegalArgumentException("A broker checks one operation on one resource, so name one of each.");
+        }
+    }
+
+    private void run() {
+        var verdict = verdict(call.client());
+        if (call.wantsJson()) {
+            printJson(verdict);
+        } else {
+            call.out()
+                    .println(Escapes.name(principal + (verdict.allows() ? " may " : " may not ")
+                            + AclWords.word(operation) + " " + AclWords.word(resource) + ". " + verdict.reason()));
+            notes.forEach(call.out()::println);
+        }
+        if (!verdict.allows()) {
+            call.endWith(DENIED);
+        }
+    }
+
+    private void printJson(Verdict verdict) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("allowed", verdict.allows());
+        fields.put("decidedBy", verdict.decidedBy());
+        fields.put(
+                "acl",
+                verdict.acl()
+                        .map(acl -> AclCommands.forPrograms(List.of(acl)).maps().get(0))
+                        .orElse(null));
+        fields.put("notes", notes);
+        var text = new StringBuilder();
+        Json.write(fields, text);
+        call.out().println(text);
+    }
+
+    private Verdict verdict(Client client) {
+        List<Acl> acls;
+        try {
+            acls = new AclAdmin(client)
+                    .list(Acl.allOn(new ResourcePattern(resource.type(), resource.name(), PatternType.MATCH)));
+        } catch (ApiException e) {
+            if (e.error() != ErrorCode.SECURITY_DISABLED) {
+                throw e;
+            }
+            return new Verdict(true, "NO_AUTHORIZER", "The broker has no authorizer.", Optional.empty());
+        }
+        var settings = settings(client);
+        Map<Rule, Acl> byRule = new LinkedHashMap<>();
+        acls.forEach(acl -> byRule.put(rule(acl, isLeftOut(acl) ? NOWHERE : acl.host()), acl));
+        var decision = decide(
+                Rules.of(Rules.superUsers(settings.get(SUPER_USERS)), "true".equalsIgnoreCase(settings.get(OPEN)))
+                        .with(byRule.keySet()));
+        if (decision != WithoutAcl.SUPER_USER) {
+            acls.forEach(acl -> noteOtherHost(acl, decision));
+        }
+        if (!decision.allows() && isHidden(SUPER_USERS, settings)) {
+            notes.add("The broker hides " + SUPER_USERS + ". A principal in that list may do everything.");
+        }
+        if (!decision.allows() && acls.isEmpty() && isHidden(OPEN, settings)) {
+            notes.add("The broker hides " + OPEN + ". If it is true, everybody may use this resource.");
+        }
+        if (decision instanceof WithoutAcl without) {
+            return new Verdict(decision.allows(), without.name(), reason(without), Optional.empty());
+        }
+        var acl = byRule.get((Rule) decision);
+        boolean isImplied = acl.operation() != operation && acl.operation() != Operation.ALL;
+        return new Verdict(
+                decision.allows(),
+                "ACL",
+                (isImplied ? "It is included in this ACL: " : "This ACL decides: ") + AclWords.line(acl),
+                Optional.of(acl));
+    }
+
+    /** The settings that a broker has. A value is null if the broker hides it, as Apache Kafka does. */
+    private static Map<String, String> settings(Client client) {
+        var broker = client.brokers().stream()
+                .findFirst()
+                .orElseThrow(() -> new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "No broker is running."));
+        Map<String, String> settings = new HashMap<>();
+        new ConfigAdmin(client)
+                        .describe(ConfigAdmin.Type.BROKER, List.of(Integer.toString(broker.nodeId())), false)
+                        .get(0)
+                        .configs()
+                        .stream()
+                        .filter(config -> !ConfigAdmin.isDefault(config))
+                        .forEach(config -> settings.put(
+                                config.name(),
+                                config.value() == null ? null : config.value().trim()));
+        return settings;
+    }
+
+    private static boolean isHidden(String key, Map<String, String> settings) {
+        return settings.containsKey(key) && settings.get(key) == null;
+    }
+
+    private boolean isLeftOut(Acl acl) {
+        return address.isEmpty() && !acl.host().equals(Acl.WILDCARD);
+    }
+
+    private void noteOtherHost(Acl acl, Decision decision) {
+        if (isLeftOut(acl)
+                && decide(Rules.of(Set.of(), false).with(List.of(rule(acl, Acl.WILDCARD)))) instanceof Rule matching
+                && matching.allows() != decision.allows()) {
+            notes.add("The answer may depend on --host, because of this ACL: " + AclWords.line(acl));
+        }
+    }
+
+    private Decision decide(Rules rules) {
+        var host = new Host(address.orElse(InetAddress.getLoopbackAddress()));
+        return rules.decide(principal, host, operation.code(), resource.type().code(), resource.name());
+    }
+
+    private static Rule rule(Acl acl, String host) {
+        return new Rule(
+                acl.resource().type().code(),
+                acl.resource().name(),
+                acl.resource().patternType().code(),
+                acl.principal(),
+                host,
+                acl.operation().code(),
+                acl.permission().code());
+    }
+
+    private static String reason(WithoutAcl decision) {
+        return switch (decision) {
+            case SUPER_USER -> "It is one of " + SUPER_USERS + ".";
+            case DEFAULT_ALLOW -> "The resource has no ACL, and " + OPEN + " is true.";
+            case DEFAULT_DENY -> "No ACL allows it.";
+        };
+    }
+}

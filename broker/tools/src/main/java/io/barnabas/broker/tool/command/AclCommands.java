@@ -1,0 +1,186 @@
+package io.barnabas.broker.tool.command;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.client.access.Acl;
+import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.client.access.PatternType;
+import io.barnabas.broker.client.access.Permission;
+import io.barnabas.broker.client.access.ResourcePattern;
+import io.barnabas.broker.client.access.ResourceType;
+import io.barnabas.broker.client.access.Role;
+import io.barnabas.broker.text.Table;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import joptsimple.OptionParser;
+
+/** {@code barnabas acl}. */
+final class AclCommands {
+    static final String HOST = "host";
+
+    private static final String ON = "on";
+    private static final String DENY = "deny";
+    private static final String RULE = "USER OPERATION RESOURCE...";
+
+    static final List<Command> ALL = List.of(
+            new Command(
+                    "acl list",
+                    "[USER]",
+                    "Lists all ACLs, or those that apply to a user.",
+                    AclCommands::listOptions,
+                    AclCommands::list),
+            new Command(
+                    "acl allow",
+                    RULE,
+                    "Grants rights, such as: alice consumer 'topic:shop-*' group:billing, or bob read,describe-configs topic:a",
+                    AclCommands::hostOption,
+                    call -> add(call, Permission.ALLOW)),
+            new Command(
+                    "acl deny",
+                    RULE,
+                    "Forbids operations, whatever other ACLs allow. The USER '*' is everybody.",
+                    AclCommands::hostOption,
+                    call -> add(call, Permission.DENY)),
+            new Command(
+                    "acl remove",
+                    RULE,
+                    "Removes the ACLs that \"acl allow\" has added with the same words.",
+                    parser -> {
+                        hostOption(parser);
+                        parser.accepts(DENY, "removes those of \"acl deny\" instead");
+                    },
+                    AclCommands::remove),
+            AclCheck.CHECK);
+
+    private AclCommands() {}
+
+    private static void listOptions(OptionParser parser) {
+        Call.json(parser);
+        parser.accepts(ON, "only the ACLs that apply to this resource, such as topic:orders")
+                .withRequiredArg()
+                .describedAs("RESOURCE");
+    }
+
+    private static void hostOption(OptionParser parser) {
+        parser.accepts(
+                        HOST,
+                        "only for clients with this IP address, or in a network such as 10.0.0.0/8; may be given several times")
+                .withRequiredArg()
+                .describedAs("ADDRESS");
+    }
+
+    private static void list(Call call) {
+        var user = call.words().stream().findFirst().map(AclWords::principal);
+        var filter = call.value(ON)
+                .map(AclWords::resource)
+                .map(on -> new ResourcePattern(on.type(), on.name(), PatternType.MATCH))
+                .orElse(ResourcePattern.ANY);
+        var acls = new AclAdmin(call.client())
+                .list(Acl.allOn(filter)).stream()
+                        .filter(acl ->
+                                user.isEmpty() || List.of(user.get(), "User:*").contains(acl.principal()))
+                        .toList();
+        if (acls.isEmpty() && !call.wantsJson()) {
+            call.streams().err().println("There are no such ACLs.");
+        } else {
+            call.print(call.wantsJson() ? forPrograms(acls) : forPeople(acls));
+        }
+    }
+
+    private static Table forPeople(List<Acl> acls) {
+        var table = new Table("permission", "principal", "operation", "resource", "host");
+        acls.forEach(acl -> table.row(
+                AclWords.word(acl.permission()),
+                acl.principal(),
+                AclWords.word(acl.operation()),
+                AclWords.word(acl.resource()),
+                acl.host()));
+        return table;
+    }
+
+    /** With the names of Kafka's APIs. */
+    static Table forPrograms(List<Acl> acls) {
+        var table = new Table("permission", "principal", "operation", "resourceType", "name", "patternType", "host");
+        acls.forEach(acl -> table.row(
+                acl.permission(),
+                acl.principal(),
+                acl.operation(),
+                acl.resource().type(),
+                acl.resource().name(),
+                acl.resource().patternType(),
+                acl.host()));
+        return table;
+    }
+
+    private static void add(Call call, Permission permission) {
+        var hosts = call.has(HOST) ? call.values(HOST) : List.of(Acl.WILDCARD);
+        Set<Acl> acls = new LinkedHashSet<>();
+        hosts.forEach(host -> acls.addAll(named(call, permission, AclWords.host(host))));
+        new AclAdmin(call.client()).create(acls);
+        acls.forEach(acl -> call.out().println("Added: " + AclWords.line(acl)));
+        boolean lacksGroup = permission == Permission.ALLOW
+                && operationWords(call).anyMatch(word -> role(word).equals(Optional.of(Role.CONSUMER)))
+                && acls.stream().noneMatch(acl -> acl.resource().type() == ResourceType.GROUP);
+        if (lacksGroup) {
+            call.out().flush();
+            call.streams().err().println("To consume in a group, the user also needs group:NAME.");
+        }
+    }
+
+    private static void remove(Call call) {
+        var permission = call.has(DENY) ? Permission.DENY : Permission.ALLOW;
+        List<Acl> filters = new ArrayList<>();
+        call.values(HOST).forEach(host -> filters.addAll(named(call, permission, AclWords.host(host))));
+        if (!call.has(HOST)) {
+            filters.addAll(named(call, permission, null));
+        }
+        var removed = new AclAdmin(call.client()).delete(filters);
+        if (removed.isEmpty()) {
+            throw new ApiException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    "There is no such ACL. \"barnabas acl list\" shows those that exist"
+                            + (call.has(DENY) ? "." : ", and --deny removes one that denies."));
+        }
+        removed.forEach(acl -> call.out().println("Removed: " + AclWords.line(acl)));
+    }
+
+    /** The ACLs that the words of the call name. Without a host, they are filters for all hosts. */
+    private static List<Acl> named(Call call, Permission permission, String host) {
+        var principal = AclWords.principal(call.words().get(0));
+        List<Acl> acls = new ArrayList<>();
+        for (var word : call.words().subList(2, call.words().size())) {
+            var resource = AclWords.resource(word);
+            var operations = operationWords(call)
+                    .flatMap(operation -> operations(operation, resource.type(), permission))
+                    .toList();
+            if (operations.isEmpty()) {
+                throw new IllegalArgumentException("A " + call.words().get(1) + " has no rights on " + word + ".");
+            }
+            operations.forEach(operation -> acls.add(new Acl(resource, principal, host, operation, permission)));
+        }
+        return acls;
+    }
+
+    private static Stream<String> operationWords(Call call) {
+        return Stream.of(call.words().get(1).split(",", -1)).map(String::strip);
+    }
+
+    private static Optional<Role> role(String word) {
+        return Stream.of(Role.values())
+                .filter(role -> role.name().equalsIgnoreCase(word))
+                .findFirst();
+    }
+
+    private static Stream<Operation> operations(String word, ResourceType type, Permission permission) {
+        // Both roles need DESCRIBE, so denying one of them must leave it to the other.
+        return role(word)
+                .map(role -> role.operations(type).stream().limit(permission == Permission.DENY ? 1 : Long.MAX_VALUE))
+                .orElseGet(() -> Stream.of(AclWords.operation(word, type)));
+    }
+}

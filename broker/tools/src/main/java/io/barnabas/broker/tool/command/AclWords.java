@@ -1,0 +1,135 @@
+package io.barnabas.broker.tool.command;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.client.access.Acl;
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.client.access.PatternType;
+import io.barnabas.broker.client.access.ResourcePattern;
+import io.barnabas.broker.client.access.ResourceType;
+import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.Spelling;
+
+/** The words of {@code barnabas acl} for principals, operations, resources and hosts. What it prints, it also reads. */
+final class AclWords {
+    static final String USER_TYPE = "User:";
+
+    /** Stands for a star that is part of a name. */
+    private static final String ESCAPED_STAR = "\\*";
+
+    private static final Pattern PRINCIPAL = Pattern.compile("[A-Z][A-Za-z]*:.+");
+    private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
+
+    private AclWords() {}
+
+    /** Reads "alice", "User:alice" or a principal of another type. */
+    static String principal(String word) {
+        boolean isUser = word.regionMatches(true, 0, USER_TYPE, 0, USER_TYPE.length());
+        var name = isUser ? word.substring(USER_TYPE.length()) : word;
+        if (name.isEmpty() || !name.strip().equals(name)) {
+            throw new IllegalArgumentException("USER cannot be empty, or begin or end with a blank.");
+        }
+        return !isUser && PRINCIPAL.matcher(word).matches() ? word : USER_TYPE + name;
+    }
+
+    /** Reads an operation that resources of this type have, or "all". */
+    static Operation operation(String word, ResourceType type) {
+        var known = type.operations().stream().map(AclWords::word).toList();
+        return Operation.named(word)
+                .filter(named -> named == Operation.ALL || type.operations().contains(named))
+                .orElseThrow(() -> new IllegalArgumentException("A " + word(type) + " has no operation " + word
+                        + ". It has " + String.join(", ", known) + "."));
+    }
+
+    /** Reads "cluster" or TYPE:NAME. A star at the end makes the rest of the name a prefix. */
+    static ResourcePattern resource(String word) {
+        String[] parts = word.split(":", 2);
+        var type = type(parts[0]);
+        var name = parts.length > 1 ? parts[1] : "";
+        if (type == ResourceType.CLUSTER) {
+            if (!List.of("", ResourcePattern.CLUSTER.name()).contains(name)) {
+                throw new IllegalArgumentException("The cluster has no name. Write only \"cluster\".");
+            }
+            return ResourcePattern.CLUSTER;
+        }
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "Write " + word(type) + ":NAME, or '" + word(type) + ":*' for all of them.");
+        }
+        if (name.endsWith(ESCAPED_STAR)) {
+            return new ResourcePattern(type, name.substring(0, name.length() - 2) + "*", PatternType.LITERAL);
+        }
+        var resource = name.length() > 1 && name.endsWith("*")
+                ? new ResourcePattern(type, name.substring(0, name.length() - 1), PatternType.PREFIXED)
+                : new ResourcePattern(type, name, PatternType.LITERAL);
+        if (type == ResourceType.TOPIC && !name.matches("[-\\w.]*\\*?")) {
+            // An ACL that denies such a name would look right and protect nothing.
+            throw new IllegalArgumentException("No topic can have the name " + name
+                    + ". A star counts only at the end, and each topic needs a word of its own.");
+        }
+        return resource;
+    }
+
+    private static ResourceType type(String word) {
+        var types = Stream.of(ResourceType.values())
+                .filter(type -> !type.operations().isEmpty())
+                .toList();
+        var words = types.stream().map(AclWords::word).toList();
+        int index = words.indexOf(word.toLowerCase(Locale.ROOT).replace('_', '-'));
+        if (index < 0) {
+            throw new IllegalArgumentException("A RESOURCE such as topic:orders begins with one of "
+                    + String.join(", ", words) + ", not with " + word + "." + Spelling.suggestion(word, words));
+        }
+        return types.get(index);
+    }
+
+    /** Reads an IP address. Names are refused, because a broker compares only addresses. */
+    static InetAddress address(String word) {
+        try {
+            // In brackets, the JDK accepts only an address, and asks no name server.
+            return InetAddress.getByName(
+                    IPV4.matcher(word).matches() || word.startsWith("[") ? word : "[" + word + "]");
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("--host needs an IP address, not " + word + ".", e);
+        }
+    }
+
+    /** Reads "*", an address or a network, and spells it as a broker compares it. */
+    static String host(String word) {
+        int slash = word.indexOf('/');
+        return word.equals(Acl.WILDCARD)
+                ? word
+                : slash < 0
+                        ? address(word).getHostAddress()
+                        : address(word.substring(0, slash)).getHostAddress() + word.substring(slash);
+    }
+
+    static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static String word(ResourcePattern resource) {
+        var name = resource.name();
+        if (resource.equals(ResourcePattern.CLUSTER)) {
+            return word(resource.type());
+        }
+        if (resource.patternType() == PatternType.PREFIXED) {
+            name += "*";
+        } else if (name.length() > 1 && name.endsWith("*")) {
+            name = name.substring(0, name.length() - 1) + ESCAPED_STAR;
+        }
+        return word(resource.type()) + ":" + name;
+    }
+
+    /** The ACL on one line, such as "allow User:alice read topic:orders". */
+    static String line(Acl acl) {
+        return Escapes.name(word(acl.permission()) + " " + acl.principal() + " " + word(acl.operation()) + " "
+                + word(acl.resource()) + (acl.host().equals(Acl.WILDCARD) ? "" : " from " + acl.host()));
+    }
+}

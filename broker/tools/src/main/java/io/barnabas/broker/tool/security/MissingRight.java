@@ -1,0 +1,85 @@
+package io.barnabas.broker.tool.security;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.protocol.ErrorCode;
+
+/** Says which right a command or script needs. A broker's refusal names only the kind of the resource. */
+public final class MissingRight {
+    private static final String DESCRIBE = "DESCRIBE";
+
+    /** The operations that a task needs on each kind of resource, if it uses that kind. */
+    private record Needs(String topic, String group, String cluster) {}
+
+    private static final Needs TO_LOOK = new Needs(DESCRIBE, DESCRIBE, DESCRIBE);
+    private static final Map<String, Needs> BY_TASK = new HashMap<>();
+
+    static {
+        define(onAll("CREATE"), "topic create", "kafka-topics --create");
+        define(onAll("ALTER"), "topic grow", "kafka-topics --alter");
+        define(onAll("DELETE"), "topic delete", "kafka-topics --delete");
+        define(onAll("DELETE"), "group delete", "kafka-consumer-groups --delete");
+        define(
+                new Needs("DESCRIBE and DESCRIBE_CONFIGS", DESCRIBE, DESCRIBE),
+                "kafka-topics --describe",
+                "cluster status");
+        define(
+                new Needs("WRITE", DESCRIBE, "WRITE on the topic, or IDEMPOTENT_WRITE"),
+                "produce",
+                "kafka-console-producer");
+        define(onAll("READ"), "consume", "kafka-console-consumer");
+        define(onAll("READ"), "group reset", "kafka-consumer-groups --reset-offsets");
+        define(new Needs("READ", "DELETE", DESCRIBE), "kafka-consumer-groups --delete-offsets");
+        define(onAll("DESCRIBE_CONFIGS"), "config show");
+        define(new Needs("DESCRIBE and ALTER_CONFIGS", "ALTER_CONFIGS", "ALTER_CONFIGS"), "config set");
+        define(new Needs("DESCRIBE and ALTER_CONFIGS", "ALTER_CONFIGS", "ALTER_CONFIGS"), "config unset");
+        define(
+                new Needs("DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS", "DESCRIBE_CONFIGS (for users, also DESCRIBE)"),
+                "kafka-configs --describe");
+        define(
+                new Needs("ALTER_CONFIGS", "ALTER_CONFIGS", "ALTER_CONFIGS (for passwords, ALTER)"),
+                "kafka-configs --alter");
+        define(onAll("DESCRIBE and DESCRIBE_CONFIGS"), "acl check");
+        define(onAll("ALTER"), "user add", "user password", "user remove", "acl allow", "acl deny", "acl remove");
+        define(onAll("ALTER"), "kafka-acls --add", "kafka-acls --remove", "bootstrap-controller");
+        define(onAll("ALTER"), "kafka-cluster unregister", "kafka-cluster unregister-controller");
+        define(onAll("ALTER"), "kafka-metadata-quorum add-controller", "kafka-metadata-quorum remove-controller");
+    }
+
+    private MissingRight() {}
+
+    private static Needs onAll(String operation) {
+        return new Needs(operation, operation, operation);
+    }
+
+    private static void define(Needs needs, String... tasks) {
+        List.of(tasks).forEach(task -> BY_TASK.put(task, needs));
+    }
+
+    /**
+     * The sentence for an error; none if it is no refusal.
+     *
+     * @param tasks names for what the user has asked for, such as "topic create". The first known one counts
+     */
+    public static Optional<String> explain(ErrorCode error, List<String> tasks) {
+        var needs = tasks.stream()
+                .filter(BY_TASK::containsKey)
+                .findFirst()
+                .map(BY_TASK::get)
+                .orElse(TO_LOOK);
+        return switch (error) {
+            case TOPIC_AUTHORIZATION_FAILED -> sentence(needs.topic() + " on the topic");
+            case GROUP_AUTHORIZATION_FAILED -> sentence(needs.group() + " on the group");
+            case CLUSTER_AUTHORIZATION_FAILED -> sentence(needs.cluster() + " on the cluster");
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> sentence(String right) {
+        return Optional.of("Your user lacks a right: this needs " + right
+                + ". An administrator can grant it with \"barnabas acl allow\".");
+    }
+}
