@@ -13,6 +13,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.access.AclWords;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.client.access.PatternType;
 import io.barnabas.broker.client.access.ResourcePattern;

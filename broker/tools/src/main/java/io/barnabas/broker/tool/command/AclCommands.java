@@ -3,13 +3,11 @@ package io.barnabas.broker.tool.command;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
-import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.client.access.AclWords;
 import io.barnabas.broker.client.access.PatternType;
 import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.ResourcePattern;
@@ -121,11 +119,11 @@ final class AclCommands {
     private static void add(Call call, Permission permission) {
         var hosts = call.has(HOST) ? call.values(HOST) : List.of(Acl.WILDCARD);
         Set<Acl> acls = new LinkedHashSet<>();
-        hosts.forEach(host -> acls.addAll(named(call, permission, AclWords.host(host))));
+        hosts.forEach(host -> acls.addAll(named(call, permission, host)));
         new AclAdmin(call.client()).create(acls);
         acls.forEach(acl -> call.out().println("Added: " + AclWords.line(acl)));
         boolean lacksGroup = permission == Permission.ALLOW
-                && operationWords(call).anyMatch(word -> role(word).equals(Optional.of(Role.CONSUMER)))
+                && AclWords.has(call.words().get(1), Role.CONSUMER)
                 && acls.stream().noneMatch(acl -> acl.resource().type() == ResourceType.GROUP);
         if (lacksGroup) {
             call.out().flush();
@@ -136,7 +134,7 @@ final class AclCommands {
     private static void remove(Call call) {
         var permission = call.has(DENY) ? Permission.DENY : Permission.ALLOW;
         List<Acl> filters = new ArrayList<>();
-        call.values(HOST).forEach(host -> filters.addAll(named(call, permission, AclWords.host(host))));
+        call.values(HOST).forEach(host -> filters.addAll(named(call, permission, host)));
         if (!call.has(HOST)) {
             filters.addAll(named(call, permission, null));
         }
@@ -152,35 +150,7 @@ final class AclCommands {
 
     /** The ACLs that the words of the call name. Without a host, they are filters for all hosts. */
     private static List<Acl> named(Call call, Permission permission, String host) {
-        var principal = AclWords.principal(call.words().get(0));
-        List<Acl> acls = new ArrayList<>();
-        for (var word : call.words().subList(2, call.words().size())) {
-            var resource = AclWords.resource(word);
-            var operations = operationWords(call)
-                    .flatMap(operation -> operations(operation, resource.type(), permission))
-                    .toList();
-            if (operations.isEmpty()) {
-                throw new IllegalArgumentException("A " + call.words().get(1) + " has no rights on " + word + ".");
-            }
-            operations.forEach(operation -> acls.add(new Acl(resource, principal, host, operation, permission)));
-        }
-        return acls;
-    }
-
-    private static Stream<String> operationWords(Call call) {
-        return Stream.of(call.words().get(1).split(",", -1)).map(String::strip);
-    }
-
-    private static Optional<Role> role(String word) {
-        return Stream.of(Role.values())
-                .filter(role -> role.name().equalsIgnoreCase(word))
-                .findFirst();
-    }
-
-    private static Stream<Operation> operations(String word, ResourceType type, Permission permission) {
-        // Both roles need DESCRIBE, so denying one of them must leave it to the other.
-        return role(word)
-                .map(role -> role.operations(type).stream().limit(permission == Permission.DENY ? 1 : Long.MAX_VALUE))
-                .orElseGet(() -> Stream.of(AclWords.operation(word, type)));
+        var words = call.words();
+        return AclWords.acls(permission, words.get(0), words.get(1), words.subList(2, words.size()), host);
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.access.AclWords;
 import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.client.security.Scram;

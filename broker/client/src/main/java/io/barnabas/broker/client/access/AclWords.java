@@ -1,23 +1,19 @@
-package io.barnabas.broker.tool.command;
+package io.barnabas.broker.client.access;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Acl;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
 
-/** The words of {@code barnabas acl} for principals, operations, resources and hosts. What it prints, it also reads. */
-final class AclWords {
-    static final String USER_TYPE = "User:";
+/** The words of {@code barnabas acl} for principals, operations, resources and hosts. What it prints, it also reads. A mistake throws IllegalArgumentException with a sentence. */
+public final class AclWords {
+    public static final String USER_TYPE = "User:";
 
     /** Stands for a star that is part of a name. */
     private static final String ESCAPED_STAR = "\\*";
@@ -28,8 +24,51 @@ final class AclWords {
 
     private AclWords() {}
 
+    /**
+     * Reads the ACLs for a user.
+     *
+     * @param operations with commas between them; "producer" and "consumer" stand for several
+     * @param host "*", an address or a network; null gives filters for all hosts
+     */
+    public static List<Acl> acls(
+            Permission permission, String user, String operations, List<String> resources, String host) {
+        var principal = principal(user);
+        var from = host == null ? null : host(host);
+        List<Acl> acls = new ArrayList<>();
+        for (var word : resources) {
+            var resource = resource(word);
+            var named = items(operations)
+                    .flatMap(operation -> operations(operation, resource.type(), permission))
+                    .distinct()
+                    .toList();
+            if (named.isEmpty()) {
+                throw new IllegalArgumentException("A " + operations + " has no rights on " + word + ".");
+            }
+            named.forEach(operation -> acls.add(new Acl(resource, principal, from, operation, permission)));
+        }
+        return acls;
+    }
+
+    /** Whether a list of operations has the shorthand for a role. */
+    public static boolean has(String operations, Role role) {
+        return items(operations).anyMatch(role.name()::equalsIgnoreCase);
+    }
+
+    private static Stream<String> items(String list) {
+        return Stream.of(list.split(",", -1)).map(String::strip);
+    }
+
+    private static Stream<Operation> operations(String word, ResourceType type, Permission permission) {
+        // Both roles need DESCRIBE, so denying one of them must leave it to the other.
+        return Stream.of(Role.values())
+                .filter(role -> has(word, role))
+                .findFirst()
+                .map(role -> role.operations(type).stream().limit(permission == Permission.DENY ? 1 : Long.MAX_VALUE))
+                .orElseGet(() -> Stream.of(operation(word, type)));
+    }
+
     /** Reads "alice", "User:alice" or a principal of another type. */
-    static String principal(String word) {
+    public static String principal(String word) {
         boolean isUser = word.regionMatches(true, 0, USER_TYPE, 0, USER_TYPE.length());
         var name = isUser ? word.substring(USER_TYPE.length()) : word;
         if (name.isEmpty() || !name.strip().equals(name)) {
@@ -39,7 +78,7 @@ final class AclWords {
     }
 
     /** Reads an operation that resources of this type have, or "all". */
-    static Operation operation(String word, ResourceType type) {
+    public static Operation operation(String word, ResourceType type) {
         var known = type.operations().stream().map(AclWords::word).toList();
         return Operation.named(word)
                 .filter(named -> named == Operation.ALL || type.operations().contains(named))
@@ -48,7 +87,7 @@ final class AclWords {
     }
 
     /** Reads "cluster" or TYPE:NAME. A star at the end makes the rest of the name a prefix. */
-    static ResourcePattern resource(String word) {
+    public static ResourcePattern resource(String word) {
         String[] parts = word.split(":", 2);
         var type = type(parts[0]);
         var name = parts.length > 1 ? parts[1] : "";
@@ -90,18 +129,18 @@ final class AclWords {
     }
 
     /** Reads an IP address. Names are refused, because a broker compares only addresses. */
-    static InetAddress address(String word) {
+    public static InetAddress address(String word) {
         try {
             // In brackets, the JDK accepts only an address, and asks no name server.
             return InetAddress.getByName(
                     IPV4.matcher(word).matches() || word.startsWith("[") ? word : "[" + word + "]");
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("--host needs an IP address, not " + word + ".", e);
+            throw new IllegalArgumentException("A host must be an IP address, not " + word + ".", e);
         }
     }
 
     /** Reads "*", an address or a network, and spells it as a broker compares it. */
-    static String host(String word) {
+    private static String host(String word) {
         int slash = word.indexOf('/');
         return word.equals(Acl.WILDCARD)
                 ? word
@@ -110,11 +149,11 @@ final class AclWords {
                         : address(word.substring(0, slash)).getHostAddress() + word.substring(slash);
     }
 
-    static String word(Enum<?> constant) {
+    public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    static String word(ResourcePattern resource) {
+    public static String word(ResourcePattern resource) {
         var name = resource.name();
         if (resource.equals(ResourcePattern.CLUSTER)) {
             return word(resource.type());
@@ -128,7 +167,7 @@ final class AclWords {
     }
 
     /** The ACL on one line, such as "allow User:alice read topic:orders". */
-    static String line(Acl acl) {
+    public static String line(Acl acl) {
         return Escapes.name(word(acl.permission()) + " " + acl.principal() + " " + word(acl.operation()) + " "
                 + word(acl.resource()) + (acl.host().equals(Acl.WILDCARD) ? "" : " from " + acl.host()));
     }
