@@ -27,6 +27,10 @@ public final class Logging {
 
     /** Keeps the loggers whose level we set, because java.util.logging refers to them only weakly. */
     private static final List<Logger> KEPT = new ArrayList<>();
+    /** Keeps the loggers that have a file of their own, by name. */
+    private static final Map<String, Logger> COPIED = new TreeMap<>();
+    /** The directory of the log files; null if there are none. */
+    private static volatile String directory;
 
     private Logging() {}
 
@@ -53,7 +57,7 @@ public final class Logging {
             root.removeHandler(handler);
         }
         root.addHandler(new LineHandler());
-        var directory = System.getProperty("kafka.logs.dir");
+        directory = System.getProperty("kafka.logs.dir");
         if (directory != null) {
             writeFile(root, Path.of(directory, "server.log"));
         }
@@ -99,12 +103,20 @@ public final class Logging {
         }
     }
 
-    private static void writeFile(Logger root, Path file) {
+    private static void writeFile(Logger logger, Path file) {
         try {
-            root.addHandler(new LineHandler(new HourlyFile(file, System::currentTimeMillis)));
+            logger.addHandler(new LineHandler(new HourlyFile(file, System::currentTimeMillis)));
         } catch (IOException e) {
             System.err.println("The log is on standard output only, because " + file + " cannot be written. "
                     + FileFailure.explain(e, file.toAbsolutePath().getParent()) + ".");
+        }
+    }
+
+    /** Writes the lines of one logger to a file of its own as well, if {@link #start} has opened {@code server.log}. */
+    public static synchronized void copyToFile(String loggerName, String fileName) {
+        if (directory != null && !COPIED.containsKey(loggerName)) {
+            COPIED.put(loggerName, Logger.getLogger(loggerName));
+            writeFile(COPIED.get(loggerName), Path.of(directory, fileName));
         }
     }
 

@@ -1,61 +1,121 @@
 package io.barnabas.broker.request;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
- * The permissions that a client needs for requests of one API. The network package checks {@link #cluster} before it
- * calls the handler, and responds with {@link Handler#failure} if the client lacks them.
+ * The permissions that a client needs for requests of one API. {@link #call} enforces them: those for the whole request
+ * before the handler sees it, and those for each of its resources before the response leaves.
  */
 public final class Access {
     /** Every client may send the request. */
-    public static final Access FOR_ALL = new Access(List.of());
+    public static final Access FOR_ALL = new Access(List.of(), false);
 
     /**
-     * The permissions depend on the topics, groups or transactional ids in the request. The handler calls {@link
-     * RequestContext#allows} for each of them before it reveals anything about them. For those that are not allowed, it
-     * returns the same errors as Kafka.
+     * Each topic, group or transactional id succeeds or fails on its own. The handler calls {@link
+     * RequestContext#allows} for each of them before it does or reveals anything, and returns Kafka's errors for those
+     * that are not allowed. If it forgets one, {@link ResponseCheck} withholds the response.
      */
-    public static final Access PER_RESOURCE = new Access(List.of());
+    public static final Access PER_RESOURCE = new Access(List.of(), true);
 
-    private final List<Operation> cluster;
+    private final List<Need> needs;
+    private final boolean isPerResource;
 
-    private Access(List<Operation> cluster) {
-        this.cluster = cluster;
+    private Access(List<Need> needs, boolean isPerResource) {
+        this.needs = needs;
+        this.isPerResource = isPerResource;
     }
 
     /** The client needs one of these operations on the cluster. */
     public static Access cluster(Operation... operations) {
-        return new Access(List.of(operations));
+        return new Access(List.of(new OnCluster(List.of(operations))), false);
+    }
+
+    /**
+     * The client needs an operation on the one resource that the whole request is about.
+     *
+     * @param name gets a request of the handler that declares this access
+     */
+    public static <Q extends ApiMessage> Access to(Operation operation, ResourceType type, Function<Q, String> name) {
+        return new Access(List.of(new OnResource<>(operation, type, name)), false);
+    }
+
+    /** The client needs both. The first one that it lacks determines the error. */
+    public Access and(Access other) {
+        var both = new ArrayList<>(needs);
+        both.addAll(other.needs);
+        return new Access(List.copyOf(both), isPerResource || other.isPerResource);
     }
 
     /** Calls the handler if the client may send the request. No handler is called in any other way. */
     public <Q extends ApiMessage> CompletionStage<? extends ApiMessage> call(
             Handler<Q> handler, RequestContext context, Q request) {
-        if (isGranted(context)) {
+        var authorizer = context.connection().authorizer();
+        if (authorizer == Authorizer.ALLOW_ALL) {
             return handler.handle(context, request);
         }
-        var refusal = handler.failure(context, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        for (var need : needs) {
+            if (!need.isMet(context, request)) {
+                return refuse(handler, context, request, need.type().refusal());
+            }
+        }
+        if (!isPerResource) {
+            return handler.handle(context, request);
+        }
+        var check = new ResponseCheck(context, authorizer.snapshot());
+        return handler.handle(context, request).thenApply(response -> {
+            if (response != null && !check.passes(handler.api(), request, response)) {
+                handler.discard(response);
+                throw new IllegalStateException("The response serves a resource that the client has no right to");
+            }
+            return response;
+        });
+    }
+
+    private static <Q extends ApiMessage> CompletionStage<ApiMessage> refuse(
+            Handler<Q> handler, RequestContext context, Q request, ErrorCode error) {
+        var refusal = handler.failure(context, request, error);
         return refusal == null
                 ? CompletableFuture.failedFuture(new CloseConnection(context.describe() + " is not authorized"))
                 : CompletableFuture.completedFuture(refusal);
     }
 
-    /** Whether the client may send the request. The handler may still refuse parts of it. */
-    public boolean isGranted(RequestContext context) {
-        if (cluster.isEmpty()) {
-            return true;
+    /** A permission without which the whole request is refused. */
+    private interface Need {
+        ResourceType type();
+
+        boolean isMet(RequestContext context, ApiMessage request);
+    }
+
+    private record OnCluster(List<Operation> anyOf) implements Need {
+        @Override
+        public ResourceType type() {
+            return ResourceType.CLUSTER;
         }
-        int last = cluster.size() - 1;
-        for (int i = 0; i < last; i++) {
-            if (context.allowsOnClusterQuietly(cluster.get(i))) {
-                return true;
+
+        @Override
+        public boolean isMet(RequestContext context, ApiMessage request) {
+            int last = anyOf.size() - 1;
+            for (int i = 0; i < last; i++) {
+                if (context.allowsOnClusterQuietly(anyOf.get(i))) {
+                    return true;
+                }
             }
+            return context.allowsOnCluster(anyOf.get(last));
         }
-        return context.allowsOnCluster(cluster.get(last));
+    }
+
+    private record OnResource<Q>(Operation operation, ResourceType type, Function<Q, String> name) implements Need {
+        @Override
+        @SuppressWarnings("unchecked")
+        public boolean isMet(RequestContext context, ApiMessage request) {
+            return context.allows(operation, type, name.apply((Q) request));
+        }
     }
 }

@@ -23,9 +23,15 @@ public interface Authorizer {
      * Whether the client of a request may do this. The resource need not exist.
      *
      * @param audited whether to write a refusal to the audit log
+     * @throws AclsNotLoaded if this node cannot decide yet. A check that is not audited returns false instead
      */
     boolean allows(RequestContext context, Operation operation, ResourceType type, String name, boolean audited);
 
     /** Whether there is a name for which {@link #allows} returns true. */
     boolean allowsAny(RequestContext context, Operation operation, ResourceType type);
+
+    /** An authorizer that keeps the ACLs of this moment and logs nothing. */
+    default Authorizer snapshot() {
+        return this;
+    }
 }

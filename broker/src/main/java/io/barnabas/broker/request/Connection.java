@@ -3,6 +3,8 @@ package io.barnabas.broker.request;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 
+import io.barnabas.broker.client.acl.Host;
+
 /**
  * The properties of a client connection that handlers need. The name and version of the client's software are set when
  * the client sends them (ApiVersions v3+, KIP-511).
@@ -18,9 +20,13 @@ public final class Connection {
     private final Executor thread;
     private final Authorizer authorizer;
     private volatile Principal principal = Principal.ANONYMOUS;
+    private volatile ClientQuotas quotas = ClientQuotas.NONE;
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
     private volatile Runnable whenOfNode = () -> {};
+    /** Null until an authorizer needs it. */
+    private volatile Host host;
+
     private Runnable whenClosed;
     private boolean closed;
 
@@ -46,6 +52,14 @@ public final class Connection {
         return clientAddress;
     }
 
+    /** The client's address in the form that ACLs are compared with. */
+    public Host host() {
+        if (host == null) {
+            host = new Host(clientAddress);
+        }
+        return host;
+    }
+
     public Principal principal() {
         return principal;
     }
@@ -53,6 +67,15 @@ public final class Connection {
     /** Called before the first request is handled. A client that logs in again must remain the same principal. */
     public void authenticatedAs(Principal proven) {
         principal = proven;
+    }
+
+    /** The quotas that handlers apply to this client. */
+    public ClientQuotas quotas() {
+        return quotas;
+    }
+
+    public void limitedBy(ClientQuotas ofNode) {
+        quotas = ofNode;
     }
 
     Authorizer authorizer() {

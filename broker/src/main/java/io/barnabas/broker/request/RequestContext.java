@@ -42,11 +42,17 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
      * are checked here, too.
      */
     public RequestContext passedOn(
-            ApiKey clientsApi, short clientsVersion, Principal principal, InetAddress clientAddress) {
+            ApiKey clientsApi, short clientsVersion, String clientsId, Principal principal, InetAddress clientAddress) {
         var client = new Connection(
                 connection.id(), listenerName(), clientAddress, connection.thread(), connection.authorizer());
         client.authenticatedAs(principal);
-        return new RequestContext(client, clientsApi, clientsVersion, correlationId, clientId);
+        client.limitedBy(connection.quotas());
+        return new RequestContext(client, clientsApi, clientsVersion, correlationId, clientsId);
+    }
+
+    /** The context of another request that this node sends for the same client, with that client's rights and quotas. */
+    public RequestContext causing(ApiKey other) {
+        return new RequestContext(connection, other, other.highestVersion(), correlationId, clientId);
     }
 
     public String listenerName() {

@@ -39,10 +39,11 @@ public final class UnsupportedLog {
     public void sasl(RequestContext context, String mechanism) {
         if (isDue(context, "sasl")) {
             LOG.warn(
-                    "{} cannot log in with SASL ({}): this version does not support it. Set security.protocol=PLAINTEXT in its"
-                            + " configuration",
+                    "{} cannot log in with SASL ({}): the listener {} has no SASL. Correct security.protocol or the"
+                            + " port in its configuration",
                     client(context),
-                    printable(mechanism));
+                    printable(mechanism),
+                    context.listenerName());
         }
     }
 

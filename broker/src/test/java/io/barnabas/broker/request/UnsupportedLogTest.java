@@ -33,7 +33,7 @@ class UnsupportedLogTest {
             unsupported.sasl(client("orders"), "PLAIN");
             unsupported.sasl(client("payments"), "PLAIN");
             assertEquals(2, log.lines().size(), () -> log.lines().toString());
-            assertTrue(log.lines("\"orders\"").get(0).contains("security.protocol=PLAINTEXT"));
+            assertTrue(log.lines("\"orders\"").get(0).contains("the listener PLAINTEXT has no SASL"));
             later(600);
             unsupported.sasl(client("orders"), "PLAIN");
             assertEquals(2, log.lines("\"orders\"").size());

@@ -120,6 +120,10 @@ public final class ActiveControllerChannel implements ControllerChannel {
                         "Still waiting until one of the controllers {} is active: {}",
                         controllers,
                         e.getCause().getMessage());
+                // A controller that refuses this node does so at once.
+                var paused = new CompletableFuture<Void>();
+                timer.schedule(OWN_REQUEST_MS, () -> paused.complete(null));
+                paused.join();
             }
         }
     }
@@ -176,7 +180,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
             return peers.<ForwardToControllerResponse>send(
                             leader,
                             isOwn ? Lane.CONTROL : Lane.BULK,
-                            envelope(isOwn),
+                            envelope(),
                             isOwn ? OWN_REQUEST_MS : REQUEST_TIMEOUT_MS)
                     .thenApply(this::opened);
         }
@@ -195,17 +199,15 @@ public final class ActiveControllerChannel implements ControllerChannel {
             });
         }
 
-        private ForwardToControllerRequest envelope(boolean isOwn) {
+        private ForwardToControllerRequest envelope() {
             var body = new WireWriter();
             request.write(body, version);
             var position = history.get().position();
-            return new ForwardToControllerRequest()
+            return ForwardedClient.write(context, new ForwardToControllerRequest())
                     .historyEra(position.era())
                     .historyIndex(position.index())
                     .requestApiKey(request.apiKey())
                     .requestApiVersion(version)
-                    .principal(isOwn ? null : context.principal().text())
-                    .clientAddress(context.clientAddress().getAddress())
                     .request(body.toByteArray());
         }
 

@@ -12,6 +12,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
@@ -22,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates topics on behalf of clients and of this broker's coordinators. Sends one request at a time for each topic,
- * with the rights of this broker. The caller must check whether the client may create the topic. Any thread.
+ * Creates topics on behalf of clients and of this broker's coordinators. Sends one request at a time for each topic.
+ * A topic that a client named is created with that client's rights and quota, as in Kafka. Any thread.
  */
 public final class AutoTopics {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTopics.class);
@@ -34,6 +35,9 @@ public final class AutoTopics {
     private static final String TRANSACTIONS_TOPIC = "__transaction_state";
     /** The controller uses its default for a value of −1. */
     private static final int UNSET = -1;
+
+    private static final RequestContext OF_NODE =
+            RequestContext.ofNode(ApiKey.CREATE_TOPICS, ApiKey.CREATE_TOPICS.highestVersion());
 
     private final Forwarding forwarding;
     private final BrokerConfig config;
@@ -57,19 +61,21 @@ public final class AutoTopics {
      *
      * @return completes when the topic has been created or refused; never fails
      */
-    public CompletionStage<Void> createForClient(String topic) {
+    public CompletionStage<Void> createForClient(RequestContext client, String topic) {
         if (!config.autoCreateTopics()) {
             return CompletableFuture.completedFuture(null);
         }
-        return switch (topic) {
-            case OFFSETS_TOPIC -> createOffsetsTopic();
-            case TRANSACTIONS_TOPIC -> createTransactionsTopic();
-            default ->
-                create(new CreatableTopic()
-                        .name(topic)
-                        .numPartitions(ifSet("num.partitions"))
-                        .replicationFactor((short) ifSet("default.replication.factor")));
-        };
+        var settings =
+                switch (topic) {
+                    case OFFSETS_TOPIC -> offsetsTopic();
+                    case TRANSACTIONS_TOPIC -> transactionsTopic();
+                    default ->
+                        new CreatableTopic()
+                                .name(topic)
+                                .numPartitions(ifSet("num.partitions"))
+                                .replicationFactor((short) ifSet("default.replication.factor"));
+                };
+        return create(client.causing(ApiKey.CREATE_TOPICS), settings);
     }
 
     /** As in Kafka, a key in this broker's configuration overrides the controller's, but only for automatic creation. */
@@ -79,6 +85,10 @@ public final class AutoTopics {
 
     /** Like {@link #create} for {@code __consumer_offsets}, whether or not clients may create topics. */
     public CompletionStage<Void> createOffsetsTopic() {
+        return create(OF_NODE, offsetsTopic());
+    }
+
+    private CreatableTopic offsetsTopic() {
         var topic = new CreatableTopic()
                 .name(OFFSETS_TOPIC)
                 .numPartitions(config.intValue("offsets.topic.num.partitions"))
@@ -86,11 +96,15 @@ public final class AutoTopics {
         set(topic, "cleanup.policy", "compact");
         set(topic, "compression.type", "producer");
         set(topic, "segment.bytes", Integer.toString(config.intValue("offsets.topic.segment.bytes")));
-        return create(topic);
+        return topic;
     }
 
     /** Like {@link #create} for {@code __transaction_state}, whether or not clients may create topics. */
     public CompletionStage<Void> createTransactionsTopic() {
+        return create(OF_NODE, transactionsTopic());
+    }
+
+    private CreatableTopic transactionsTopic() {
         var topic = new CreatableTopic()
                 .name(TRANSACTIONS_TOPIC)
                 .numPartitions(config.intValue("transaction.state.log.num.partitions"))
@@ -100,7 +114,7 @@ public final class AutoTopics {
         set(topic, "unclean.leader.election.enable", "false");
         set(topic, "min.insync.replicas", Integer.toString(config.intValue("transaction.state.log.min.isr")));
         set(topic, "segment.bytes", Integer.toString(config.intValue("transaction.state.log.segment.bytes")));
-        return create(topic);
+        return topic;
     }
 
     private static void set(CreatableTopic topic, String name, String value) {
@@ -112,7 +126,7 @@ public final class AutoTopics {
      *
      * @return completes when the topic has been created or refused; never fails
      */
-    public CompletionStage<Void> create(CreatableTopic topic) {
+    private CompletionStage<Void> create(RequestContext context, CreatableTopic topic) {
         var done = new CompletableFuture<Void>();
         var underWay = inProgress.putIfAbsent(topic.name(), done);
         if (underWay != null) {
@@ -120,17 +134,15 @@ public final class AutoTopics {
         }
         var request = new CreateTopicsRequest().timeoutMs(TIMEOUT_MS);
         request.topics().add(topic);
-        forwarding
-                .<CreateTopicsResponse>forward(RequestContext.ofThisNode(request), request)
-                .whenComplete((response, failure) -> {
-                    inProgress.remove(topic.name());
-                    if (failure != null) {
-                        refused(topic.name(), failure.toString());
-                    } else {
-                        response.topics().forEach(this::logIfRefused);
-                    }
-                    done.complete(null);
-                });
+        forwarding.<CreateTopicsResponse>forward(context, request).whenComplete((response, failure) -> {
+            inProgress.remove(topic.name());
+            if (failure != null) {
+                refused(topic.name(), failure.toString());
+            } else {
+                response.topics().forEach(this::logIfRefused);
+            }
+            done.complete(null);
+        });
         return done;
     }
 

@@ -8,6 +8,7 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /** Calls the handlers of the controller in this process directly. */
@@ -27,6 +28,10 @@ public final class LocalControllerChannel implements ControllerChannel {
     @Override
     public CompletionStage<Answer> ask(RequestContext context, ApiMessage request) {
         Handler<ApiMessage> handler = handlers.find(request.apiKey());
+        if (handler == null) {
+            return CompletableFuture.failedFuture(
+                    new ApiException(ErrorCode.UNSUPPORTED_VERSION, "The controller has no API " + request.apiKey()));
+        }
         CompletionStage<? extends ApiMessage> handled;
         try {
             handled = handlers.declaration(handler.api()).access().call(handler, context, request);

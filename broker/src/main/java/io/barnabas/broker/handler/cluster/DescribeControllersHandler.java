@@ -11,6 +11,7 @@ import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.quorum.QuorumState;
@@ -22,7 +23,7 @@ import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroke
 
 /**
  * API 60 · DescribeCluster · v0–2, on a controller listener, which is an endpoint of type controller (KIP-919). Admin
- * clients with {@code bootstrap.controllers} use it to find the controllers.
+ * clients with {@code bootstrap.controllers} use it to find the controllers. As in Kafka, they need ALTER on the cluster.
  */
 public final class DescribeControllersHandler implements Handler<DescribeClusterRequest> {
     private final Cluster cluster;
@@ -43,7 +44,7 @@ public final class DescribeControllersHandler implements Handler<DescribeCluster
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

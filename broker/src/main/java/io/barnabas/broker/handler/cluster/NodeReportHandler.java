@@ -17,6 +17,7 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -28,6 +29,9 @@ import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
  * API 1003 · NodeReport · v0, which is our own. Returns the traffic of this broker and the rebalances of the groups
  * that it coordinates. The web pages of all nodes need this, because Kafka has no API for it. ApiVersions does not list
  * the API, so that clients only see Kafka's APIs.
+ *
+ * <p>A client gets only the topics and groups that it may describe, and the times of all requests only if it may describe
+ * the cluster.
  */
 public final class NodeReportHandler implements Handler<NodeReportRequest> {
     private final Telemetry telemetry;
@@ -56,7 +60,7 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -64,12 +68,17 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
         var response = new NodeReportResponse()
                 .softwareVersion(version.get())
                 .elapsedMs((nanos.getAsLong() - beganNanos) / 1_000_000)
-                .rebalances(rebalances(request));
+                .rebalances(rebalances(context, request));
         telemetry.report(response);
+        response.topics()
+                .removeIf(topic -> !context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()));
+        if (!context.allowsOnClusterQuietly(Operation.DESCRIBE)) {
+            response.produceTimes().replaceAll(count -> 0L);
+        }
         return CompletableFuture.completedFuture(response);
     }
 
-    private List<GroupRebalance> rebalances(NodeReportRequest request) {
+    private List<GroupRebalance> rebalances(RequestContext context, NodeReportRequest request) {
         Map<String, List<RebalanceEntry>> known;
         if (request.maxRebalances() <= 0) {
             known = Map.of();
@@ -79,10 +88,12 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
             known = Map.of(request.groupId(), rebalances.of(request.groupId()));
         }
         var rebalances = known.entrySet().stream()
+                .filter(group -> context.allowsQuietly(Operation.DESCRIBE, ResourceType.GROUP, group.getKey()))
                 .flatMap(group -> group.getValue().stream().map(entry -> entry.report(group.getKey())))
                 .sorted(Comparator.comparingLong(GroupRebalance::beganMs))
                 .toList();
-        return rebalances.subList(Math.max(0, rebalances.size() - request.maxRebalances()), rebalances.size());
+        return rebalances.subList(
+                Math.max(0, rebalances.size() - Math.max(0, request.maxRebalances())), rebalances.size());
     }
 
     @Override

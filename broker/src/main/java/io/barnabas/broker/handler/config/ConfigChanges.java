@@ -32,7 +32,7 @@ final class ConfigChanges {
     private final Cluster cluster;
     private final boolean checksBrokers;
 
-    /** @param checksBrokers whether to check the configs of brokers */
+    /** @param checksBrokers whether to check the configs of brokers; false on a controller */
     ConfigChanges(NodeConfig config, Cluster cluster, boolean checksBrokers) {
         this.config = config;
         this.cluster = cluster;
@@ -100,7 +100,11 @@ final class ConfigChanges {
         if (type == null || type == ResourceType.BROKER_LOGGER && change.replacesAll()) {
             return Outcome.invalidRequest("Unknown resource type " + change.resourceType());
         }
-        var access = ConfigAccess.check(context, Operation.ALTER_CONFIGS, type, change.resourceName());
+        // Before any value is looked at, because an error could tell something about this node's own configuration.
+        var operation = type == ResourceType.BROKER_LOGGER && !checksBrokers
+                ? Operation.CLUSTER_ACTION
+                : Operation.ALTER_CONFIGS;
+        var access = ConfigAccess.check(context, operation, type, change.resourceName());
         if (access != ErrorCode.NONE) {
             return new Outcome(access.code(), access.message());
         }

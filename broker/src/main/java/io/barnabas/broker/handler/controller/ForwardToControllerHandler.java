@@ -1,7 +1,5 @@
 package io.barnabas.broker.handler.controller;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -9,13 +7,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.controlplane.channel.ForwardedClient;
 import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.AclsNotLoaded;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.ControllerException;
 import io.barnabas.metadata.image.History;
@@ -67,30 +66,15 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
                                     ErrorCode.NOT_CONTROLLER,
                                     "The active controller lacks metadata that this node has. If this lasts, see \"Lost metadata\" in docs/recovery.md.")));
         }
-        var api = ApiKey.of(envelope.requestApiKey())
-                .orElseThrow(() ->
-                        new ApiException(ErrorCode.UNSUPPORTED_VERSION, "There is no API " + envelope.requestApiKey()));
         short version = envelope.requestApiVersion();
+        var api = ApiKey.of(envelope.requestApiKey())
+                .filter(known -> version >= known.lowestVersion() && version <= known.latestVersion())
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.UNSUPPORTED_VERSION, "There is no API " + envelope.requestApiKey() + " v" + version));
         ApiMessage request = api.readRequest(new WireReader(ByteBuffer.wrap(envelope.request())), version);
-        var origin = envelope.principal() == null
-                ? RequestContext.ofNode(api, version)
-                : context.passedOn(api, version, Principal.ANONYMOUS, address(envelope));
         return controller
-                .ask(origin, request)
+                .ask(ForwardedClient.read(context, envelope, api), request)
                 .handle((answer, failure) -> failure == null ? response(answer, version) : refusal(failure));
-    }
-
-    private static InetAddress address(ForwardToControllerRequest envelope) {
-        if (!envelope.principal().equals(Principal.ANONYMOUS.text())) {
-            throw new ApiException(
-                    ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE,
-                    "This version has no authentication and knows no " + envelope.principal());
-        }
-        try {
-            return InetAddress.getByAddress(envelope.clientAddress());
-        } catch (UnknownHostException e) {
-            throw new ApiException(ErrorCode.INVALID_REQUEST, "The client's address is malformed");
-        }
     }
 
     private static ForwardToControllerResponse response(ControllerChannel.Answer answer, short version) {
@@ -106,8 +90,10 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
         if (!(cause instanceof ApiException refusal)) {
             throw new CompletionException(cause);
         }
+        // With NOT_CONTROLLER, the broker asks again.
+        var error = refusal instanceof AclsNotLoaded ? ErrorCode.NOT_CONTROLLER : refusal.error();
         return new ForwardToControllerResponse()
-                .errorCode(refusal.error().code())
+                .errorCode(error.code())
                 .errorMessage(refusal.getMessage())
                 .mayHaveChanged(refusal instanceof ControllerException e && e.mayHaveChanged())
                 .response(null);

@@ -37,7 +37,12 @@ final class ConsumerGroupHeartbeatHandler implements Handler<ConsumerGroupHeartb
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(
+                        Operation.READ,
+                        ResourceType.GROUP,
+                        (ConsumerGroupHeartbeatRequest request) -> request.groupId())
+                .and(Access.PER_RESOURCE);
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -45,9 +50,6 @@ final class ConsumerGroupHeartbeatHandler implements Handler<ConsumerGroupHeartb
             RequestContext context, ConsumerGroupHeartbeatRequest request) {
         if (!coordinator.servesConsumerGroups()) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.UNSUPPORTED_VERSION));
-        }
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
         }
         if (request.subscribedTopicNames() != null) {
             for (String topic : request.subscribedTopicNames()) {

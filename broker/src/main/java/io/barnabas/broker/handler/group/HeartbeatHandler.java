@@ -32,14 +32,12 @@ final class HeartbeatHandler implements Handler<HeartbeatRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(Operation.READ, ResourceType.GROUP, (HeartbeatRequest request) -> request.groupId());
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
     public CompletionStage<HeartbeatResponse> handle(RequestContext context, HeartbeatRequest request) {
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        }
         if (request.groupId().isEmpty()) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_GROUP_ID));
         }

@@ -41,14 +41,12 @@ final class JoinGroupHandler implements Handler<JoinGroupRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(Operation.READ, ResourceType.GROUP, (JoinGroupRequest request) -> request.groupId());
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
     public CompletionStage<JoinGroupResponse> handle(RequestContext context, JoinGroupRequest request) {
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        }
         var caller = GroupHandlers.caller(context);
         var refusal = GroupShard.check(coordinator.config(), request);
         if (refusal == ErrorCode.NONE && !coordinator.memberMemory().hasRoomFor(request)) {

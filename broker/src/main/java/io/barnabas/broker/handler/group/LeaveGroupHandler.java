@@ -35,14 +35,12 @@ final class LeaveGroupHandler implements Handler<LeaveGroupRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(Operation.READ, ResourceType.GROUP, (LeaveGroupRequest request) -> request.groupId());
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
     public CompletionStage<LeaveGroupResponse> handle(RequestContext context, LeaveGroupRequest request) {
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        }
         if (request.groupId().isEmpty()) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_GROUP_ID));
         }

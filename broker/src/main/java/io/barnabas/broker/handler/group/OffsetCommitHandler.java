@@ -43,14 +43,13 @@ final class OffsetCommitHandler implements Handler<OffsetCommitRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.OVERLAPPING);
+        var access = Access.to(Operation.READ, ResourceType.GROUP, (OffsetCommitRequest request) -> request.groupId())
+                .and(Access.PER_RESOURCE);
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.OVERLAPPING);
     }
 
     @Override
     public CompletionStage<OffsetCommitResponse> handle(RequestContext context, OffsetCommitRequest request) {
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        }
         var topics = new CommittedTopics(context, cluster, context.apiVersion() >= FIRST_TOPIC_ID_VERSION);
         topics.resolve(request.topics());
         if (topics.accepted().isEmpty()) {

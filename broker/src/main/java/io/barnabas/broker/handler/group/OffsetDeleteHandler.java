@@ -44,14 +44,13 @@ final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(Operation.DELETE, ResourceType.GROUP, (OffsetDeleteRequest request) -> request.groupId())
+                .and(Access.PER_RESOURCE);
+        return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
     public CompletionStage<OffsetDeleteResponse> handle(RequestContext context, OffsetDeleteRequest request) {
-        if (!context.allows(Operation.DELETE, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        }
         if (request.groupId().isEmpty()) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_GROUP_ID));
         }

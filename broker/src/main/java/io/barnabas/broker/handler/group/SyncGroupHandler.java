@@ -39,7 +39,8 @@ final class SyncGroupHandler implements Handler<SyncGroupRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(Operation.READ, ResourceType.GROUP, (SyncGroupRequest request) -> request.groupId());
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -48,9 +49,6 @@ final class SyncGroupHandler implements Handler<SyncGroupRequest> {
                 && (request.protocolType() == null || request.protocolName() == null);
         if (protocolMissing) {
             return CompletableFuture.completedFuture(refused(ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
-        }
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
         }
         if (request.groupId().isEmpty()) {
             return CompletableFuture.completedFuture(refused(ErrorCode.INVALID_GROUP_ID));

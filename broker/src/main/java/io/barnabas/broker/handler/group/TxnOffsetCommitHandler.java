@@ -53,18 +53,18 @@ final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.OVERLAPPING);
+        var access = Access.to(
+                        Operation.WRITE,
+                        ResourceType.TRANSACTIONAL_ID,
+                        (TxnOffsetCommitRequest request) -> request.transactionalId())
+                .and(Access.to(
+                        Operation.READ, ResourceType.GROUP, (TxnOffsetCommitRequest request) -> request.groupId()))
+                .and(Access.PER_RESOURCE);
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.OVERLAPPING);
     }
 
     @Override
     public CompletionStage<TxnOffsetCommitResponse> handle(RequestContext context, TxnOffsetCommitRequest request) {
-        if (!context.allows(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
-            return CompletableFuture.completedFuture(
-                    failure(context, request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
-        }
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        }
         short version = context.apiVersion();
         var topics = new CommittedTopics(context, cluster, version >= FIRST_VERSION_WITH_TOPIC_IDS);
         topics.resolve(topics(request));

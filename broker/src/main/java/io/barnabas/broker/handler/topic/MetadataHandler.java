@@ -109,7 +109,7 @@ public final class MetadataHandler implements Handler<MetadataRequest> {
         var done = new CompletableFuture<Void>();
         var deadline = timer.schedule(CREATION_WAIT_MS, () -> context.thread().execute(() -> done.complete(null)));
         CompletableFuture.allOf(missing.stream()
-                        .map(name -> autoTopics.createForClient(name).toCompletableFuture())
+                        .map(name -> autoTopics.createForClient(context, name).toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenRun(() -> {
                     deadline.cancel();

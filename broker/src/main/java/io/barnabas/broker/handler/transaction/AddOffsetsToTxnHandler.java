@@ -46,18 +46,17 @@ final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(
+                        Operation.WRITE,
+                        ResourceType.TRANSACTIONAL_ID,
+                        (AddOffsetsToTxnRequest request) -> request.transactionalId())
+                .and(Access.to(
+                        Operation.READ, ResourceType.GROUP, (AddOffsetsToTxnRequest request) -> request.groupId()));
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
     public CompletionStage<AddOffsetsToTxnResponse> handle(RequestContext context, AddOffsetsToTxnRequest request) {
-        if (!context.allows(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
-            return CompletableFuture.completedFuture(
-                    failure(context, request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
-        }
-        if (!context.allows(Operation.READ, ResourceType.GROUP, request.groupId())) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        }
         if (request.transactionalId().isEmpty()) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_REQUEST));
         }

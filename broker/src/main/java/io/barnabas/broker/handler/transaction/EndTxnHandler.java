@@ -41,15 +41,13 @@ final class EndTxnHandler implements Handler<EndTxnRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        var access = Access.to(
+                Operation.WRITE, ResourceType.TRANSACTIONAL_ID, (EndTxnRequest request) -> request.transactionalId());
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
     public CompletionStage<EndTxnResponse> handle(RequestContext context, EndTxnRequest request) {
-        if (!context.allows(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId())) {
-            return CompletableFuture.completedFuture(
-                    failure(context, request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
-        }
         if (request.transactionalId().isEmpty()) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_REQUEST));
         }

@@ -98,8 +98,8 @@ final class InitProducerIdHandler implements Handler<InitProducerIdRequest> {
                     ? ErrorCode.NONE
                     : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         }
-        return context.allowsOnClusterQuietly(Operation.IDEMPOTENT_WRITE)
-                        || context.allowsAny(Operation.WRITE, ResourceType.TOPIC)
+        return context.allowsAny(Operation.WRITE, ResourceType.TOPIC)
+                        || context.allowsOnCluster(Operation.IDEMPOTENT_WRITE)
                 ? ErrorCode.NONE
                 : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     }

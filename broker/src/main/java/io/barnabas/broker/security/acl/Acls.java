@@ -8,18 +8,31 @@ import io.barnabas.storage.runtime.Clock;
 
 /** The ACLs that a node enforces. */
 public final class Acls {
-    private Acls() {}
+    /** Null if the node enforces none. */
+    private final AclAuthorizer enforced;
+
+    private Acls(AclAuthorizer enforced) {
+        this.enforced = enforced;
+    }
 
     public static Acls of(BrokerConfig config, Telemetry telemetry, Clock clock) {
-        return new Acls();
+        return new Acls(config.enforcesAcls() ? new AclAuthorizer(config, new AuditLog(telemetry, clock)) : null);
     }
 
     public Authorizer authorizer() {
-        return Authorizer.ALLOW_ALL;
+        return enforced == null ? Authorizer.ALLOW_ALL : enforced;
     }
 
-    public void apply(MetadataChange change) {}
+    public void apply(MetadataChange change) {
+        if (enforced != null) {
+            enforced.apply(change);
+        }
+    }
 
     /** The node has the metadata that was committed when it started. */
-    public void loaded() {}
+    public void loaded() {
+        if (enforced != null) {
+            enforced.loaded();
+        }
+    }
 }

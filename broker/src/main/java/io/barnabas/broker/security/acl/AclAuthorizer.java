@@ -1,0 +1,142 @@
+package io.barnabas.broker.security.acl;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+import io.barnabas.broker.client.acl.Decision;
+import io.barnabas.broker.client.acl.Rule;
+import io.barnabas.broker.client.acl.Rules;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.config.SecurityProtocol;
+import io.barnabas.broker.request.AclsNotLoaded;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
+import io.barnabas.metadata.image.Acl;
+import io.barnabas.metadata.image.MetadataChange;
+
+/** Decides by the ACLs in a node's metadata, and writes the audit log. Any thread may ask. */
+final class AclAuthorizer implements Authorizer {
+    private final AuditLog audit;
+    /**
+     * The listener on which the controllers talk to each other without a name, if everybody may act as a node until an
+     * ACL forbids it; otherwise null. No quorum could form if this listener too were for super users only.
+     */
+    private final String ofAnonymousNodes;
+
+    private volatile Snapshot current;
+    private volatile boolean isLoaded;
+
+    /** @throws ConfigException if {@code super.users} is malformed */
+    AclAuthorizer(BrokerConfig config, AuditLog audit) {
+        this.audit = audit;
+        boolean allowsWithoutAcl = Boolean.parseBoolean(
+                config.text("allow.everyone.if.no.acl.found").orElse("").trim());
+        current = new Snapshot(Rules.of(superUsers(config), allowsWithoutAcl));
+        ofAnonymousNodes = allowsWithoutAcl && config.isController() && !config.isSingleVoter()
+                ? ifPlaintext(config, config.controllerListenerNames().get(0))
+                : null;
+    }
+
+    private static Set<String> superUsers(BrokerConfig config) {
+        var users = Rules.superUsers(config.text("super.users").orElse(null));
+        for (var user : users) {
+            if (!user.contains(":")) {
+                throw new ConfigException("super.users contains " + user + ", which has no type. Write User:" + user
+                        + ", and separate principals by semicolons.");
+            }
+        }
+        return users;
+    }
+
+    private static String ifPlaintext(BrokerConfig config, String listener) {
+        return config.securityProtocol(listener) == SecurityProtocol.PLAINTEXT ? listener : null;
+    }
+
+    /** Clients see all of a change or nothing of it. Called by one thread at a time. */
+    void apply(MetadataChange change) {
+        var before = change.before().acls();
+        var after = change.after().acls();
+        if (before == after) {
+            return;
+        }
+        var removed = new ArrayList<Rule>();
+        var added = new ArrayList<Rule>();
+        before.byId()
+                .forEach((id, acl) -> addTo(removed, acl.equals(after.byId().get(id)) ? null : acl));
+        after.byId().forEach((id, acl) -> addTo(added, acl.equals(before.byId().get(id)) ? null : acl));
+        current = new Snapshot(current.rules.changed(removed, added));
+    }
+
+    private static void addTo(List<Rule> rules, Acl acl) {
+        if (acl != null) {
+            rules.add(new Rule(
+                    acl.resourceType(),
+                    acl.resourceName(),
+                    acl.patternType(),
+                    acl.principal(),
+                    acl.host(),
+                    acl.operation(),
+                    acl.permissionType()));
+        }
+    }
+
+    void loaded() {
+        isLoaded = true;
+    }
+
+    @Override
+    public boolean allows(
+            RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+        if (!canDecide(context, operation)) {
+            if (audited) {
+                audit.tooEarly(context);
+                throw new AclsNotLoaded();
+            }
+            return false;
+        }
+        var decision = current.decide(context, operation, type, name);
+        audit.decided(context, operation, type, name, decision, audited);
+        return decision.allows();
+    }
+
+    @Override
+    public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
+        return canDecide(context, operation) && current.allowsAny(context, operation, type);
+    }
+
+    /** The metadata on disk may lack an ACL that denies, or have one that was deleted while the node was down. */
+    private boolean canDecide(RequestContext context, Operation operation) {
+        return isLoaded
+                || current.rules.isSuperUser(context.principal().text())
+                || (operation == Operation.CLUSTER_ACTION
+                        && context.listenerName().equals(ofAnonymousNodes));
+    }
+
+    @Override
+    public Authorizer snapshot() {
+        return current;
+    }
+
+    private record Snapshot(Rules rules) implements Authorizer {
+        Decision decide(RequestContext context, Operation operation, ResourceType type, String name) {
+            return rules.decide(
+                    context.principal().text(), context.connection().host(), operation.code(), type.code(), name);
+        }
+
+        @Override
+        public boolean allows(
+                RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+            return decide(context, operation, type, name).allows();
+        }
+
+        @Override
+        public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
+            return rules.allowsAny(
+                    context.principal().text(), context.connection().host(), operation.code(), type.code());
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.barnabas.broker.security.acl;
+
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.client.acl.Decision;
+import io.barnabas.broker.client.acl.Decision.WithoutAcl;
+import io.barnabas.broker.client.acl.Rule;
+import io.barnabas.broker.logging.Logging;
+import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
+import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.text.Escapes;
+import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs decisions in the format and at the levels of Kafka's audit log: refusals at INFO, and what was allowed at DEBUG.
+ * Checks that only filter a list, or that try one of several rights, are logged at TRACE. Any thread.
+ */
+final class AuditLog {
+    static final String NAME = "kafka.authorizer.logger";
+
+    private static final Logger LOG = LoggerFactory.getLogger(NAME);
+    /** Longer than any topic name. */
+    private static final int MAX_NAME_LENGTH = 255;
+
+    private final LongAdder refusals;
+    private final LineBudget budget;
+
+    AuditLog(Telemetry telemetry, Clock clock) {
+        refusals = telemetry.counter(
+                "barnabas_authorization_refusals_total", "How often a client lacked a right that its request needed");
+        budget = new LineBudget(clock::nanoTime);
+        Logging.copyToFile(NAME, "kafka-authorizer.log");
+    }
+
+    void decided(
+            RequestContext context,
+            Operation operation,
+            ResourceType type,
+            String name,
+            Decision decision,
+            boolean audited) {
+        if (!audited) {
+            if (LOG.isTraceEnabled()) {
+                LOG.trace(line(context, operation, type, name, decision));
+            }
+        } else if (decision.allows()) {
+            if (LOG.isDebugEnabled()) {
+                LOG.debug(line(context, operation, type, name, decision));
+            }
+        } else {
+            refusals.increment();
+            if (hasBudget(context)) {
+                LOG.info(line(context, operation, type, name, decision));
+            }
+        }
+    }
+
+    /** Explains why a quorum does not form if its nodes are not super users. */
+    void tooEarly(RequestContext context) {
+        if (hasBudget(context)) {
+            LOG.warn(
+                    "Principal = {} from host = {} cannot send {} before this node has loaded the ACLs. If it is a"
+                            + " controller, add it to super.users",
+                    printable(context.principal().text()),
+                    context.connection().host(),
+                    context.api().title());
+        }
+    }
+
+    private boolean hasBudget(RequestContext context) {
+        var principal = context.principal().text();
+        long leftOut = budget.take(principal);
+        if (leftOut > 0) {
+            LOG.info("{} refusals of {} were too many to be logged", leftOut, printable(principal));
+        }
+        return leftOut != LineBudget.USED_UP;
+    }
+
+    private static String line(
+            RequestContext context, Operation operation, ResourceType type, String name, Decision decision) {
+        return "Principal = " + printable(context.principal().text())
+                + " is " + (decision.allows() ? "Allowed" : "Denied")
+                + " operation = " + operation
+                + " from host = " + context.connection().host()
+                + " on resource = " + title(type) + ":LITERAL:" + printable(name)
+                + " for request = " + context.api().title()
+                + " with resourceRefCount = 1 based on rule " + reason(type, decision);
+    }
+
+    private static String title(ResourceType type) {
+        return switch (type) {
+            case TOPIC -> "Topic";
+            case GROUP -> "Group";
+            case CLUSTER -> "Cluster";
+            case TRANSACTIONAL_ID -> "TransactionalId";
+            case DELEGATION_TOKEN -> "DelegationToken";
+            case USER -> "User";
+        };
+    }
+
+    private static String reason(ResourceType type, Decision decision) {
+        if (!(decision instanceof Rule rule)) {
+            return switch ((WithoutAcl) decision) {
+                case SUPER_USER -> "SuperUser";
+                case DEFAULT_ALLOW -> "DefaultAllow";
+                case DEFAULT_DENY -> "DefaultDeny";
+            };
+        }
+        var operation = Stream.of(Operation.values())
+                .filter(known -> known.code() == rule.operation())
+                .map(Operation::name)
+                .findFirst()
+                .orElse("ALL");
+        return "MatchingAcl(acl=StandardAcl[resourceType=" + type
+                + ", resourceName=" + printable(rule.resourceName())
+                + ", patternType=" + (rule.isPrefixed() ? "PREFIXED" : "LITERAL")
+                + ", principal=" + printable(rule.principal())
+                + ", host=" + printable(rule.host())
+                + ", operation=" + operation
+                + ", permissionType=" + (rule.allows() ? "ALLOW" : "DENY") + "])";
+    }
+
+    /** A client's text must neither forge lines nor make them long. */
+    private static String printable(String text) {
+        var escaped = Escapes.name(text.substring(0, Math.min(text.length(), MAX_NAME_LENGTH + 1)));
+        return escaped.length() > MAX_NAME_LENGTH ? escaped.substring(0, MAX_NAME_LENGTH) + "..." : escaped;
+    }
+}
