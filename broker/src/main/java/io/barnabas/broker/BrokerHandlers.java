@@ -27,7 +27,6 @@ import io.barnabas.broker.handler.topic.MetadataHandler;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
-import io.barnabas.broker.request.UnsupportedLog;
 
 /** Lists the handlers. Each API has one handler, and ApiVersions advertises exactly the APIs in these lists. */
 final class BrokerHandlers {
@@ -46,7 +45,6 @@ final class BrokerHandlers {
         var clock = context.environment().clock();
         var forwarding = new Forwarding(context.controller(), cluster, timer);
         var autoTopics = new AutoTopics(forwarding, config, clock);
-        var unsupported = new UnsupportedLog(clock::nanoTime);
         var handlers = new ArrayList<Handler<?>>();
         handlers.addAll(replicas.handlers(transactions.verifier()));
         handlers.addAll(groups.handlers(transactions.coordinator(), transactions.verifier(), autoTopics));
@@ -54,7 +52,7 @@ final class BrokerHandlers {
         handlers.add(new MetadataHandler(cluster, autoTopics, timer));
         handlers.add(
                 new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), cluster));
-        handlers.addAll(SecurityHandlers.ofBroker(unsupported));
+        handlers.addAll(SecurityHandlers.ofBroker(config, forwarding, cluster, clock));
         handlers.add(new CreateTopicsHandler(forwarding::forward));
         handlers.add(new DeleteTopicsHandler(forwarding::forward, cluster, config.booleanValue("delete.topic.enable")));
         handlers.add(new CreatePartitionsHandler(forwarding::forward));

@@ -43,7 +43,6 @@ import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.request.UnsupportedLog;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.quorum.QuorumState;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -98,7 +97,7 @@ final class ControllerHandlers {
         handlers.add(new AlterPartitionHandler(call(controller::alterPartition)));
         handlers.add(new AllocateProducerIdsHandler(call(controller::allocateProducerIds)));
         handlers.add(new AssignReplicasToDirsHandler(call(controller::assignReplicasToDirs)));
-        handlers.addAll(SecurityHandlers.ofController(new UnsupportedLog(clock::nanoTime)));
+        handlers.addAll(SecurityHandlers.ofController(config, controller, cluster, clock));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
         handlers.add(new ControllerRegistrationHandler(call(controller::registerController)));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -47,6 +48,7 @@ import io.barnabas.protocol.message.UnregisterControllerRequest;
 import io.barnabas.protocol.message.UnregisterControllerResponse;
 import io.barnabas.protocol.message.UpdateFeaturesRequest;
 import io.barnabas.protocol.message.UpdateFeaturesResponse;
+import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,6 +106,14 @@ public final class Controller implements AutoCloseable {
     /** When to propose the next probe ({@link #probe}); {@link #NEVER} if none is needed. */
     private long probeMs = NEVER;
 
+    private List<UserScramCredentialRecord> initialUsers = List.of();
+    /** Null if delegation tokens are turned off. */
+    private TokenSweep sweep;
+
+    private long nextSweepMs = NEVER;
+
+    private record TokenSweep(long intervalMs, LongSupplier wallClockMs) {}
+
     /** A call that was handled. Its response is sent once the decision is committed. */
     private record Call<R>(CompletableFuture<R> stage, R response) implements UncommittedDecisions.Waiter {
         @Override
@@ -120,7 +130,7 @@ public final class Controller implements AutoCloseable {
 
     /**
      * @param clockMs monotonic time in ms
-     * @param ids creates the ids of new topics and eras
+     * @param ids creates the ids of new topics, ACLs, delegation tokens and eras
      */
     public Controller(
             ControllerConfig config,
@@ -175,15 +185,31 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<CreateTopicsResponse> createTopics(CreateTopicsRequest request) {
-        return call(now -> topics.create(now, request));
+        return createTopics(request, count -> true);
+    }
+
+    /** Changes a topic only if the quota accepts the number of partitions that the change concerns. */
+    public CompletionStage<CreateTopicsResponse> createTopics(CreateTopicsRequest request, IntPredicate quota) {
+        return call(now -> topics.create(now, request, quota));
     }
 
     public CompletionStage<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {
-        return call(now -> topics.delete(now, request));
+        return deleteTopics(request, count -> true);
+    }
+
+    /** Changes a topic only if the quota accepts the number of partitions that the change concerns. */
+    public CompletionStage<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request, IntPredicate quota) {
+        return call(now -> topics.delete(now, request, quota));
     }
 
     public CompletionStage<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
-        return call(now -> partitions.create(now, request));
+        return createPartitions(request, count -> true);
+    }
+
+    /** Changes a topic only if the quota accepts the number of partitions that the change concerns. */
+    public CompletionStage<CreatePartitionsResponse> createPartitions(
+            CreatePartitionsRequest request, IntPredicate quota) {
+        return call(now -> partitions.create(now, request, quota));
     }
 
     public CompletionStage<ElectLeadersResponse> electLeaders(ElectLeadersRequest request) {
@@ -250,6 +276,32 @@ public final class Controller implements AutoCloseable {
     }
 
     /**
+     * The calls that change ACLs, users, quotas and delegation tokens.
+     *
+     * @param requester the principal of the client: {@code User:alice}
+     */
+    public SecurityChanges securityChangesBy(String requester) {
+        return new SecurityChanges(this, ids, requester);
+    }
+
+    /** Gives a new cluster these users with its first metadata. Call this before {@link #leaderStarted}. Thread-safe. */
+    public void beginWith(List<UserScramCredentialRecord> users) {
+        queue.addTask(() -> initialUsers = users);
+    }
+
+    /**
+     * Makes the controller remove expired delegation tokens regularly while it is active. Thread-safe.
+     *
+     * @param wallClockMs the time in ms since 1970
+     */
+    public void sweepTokens(long intervalMs, LongSupplier wallClockMs) {
+        queue.addTask(() -> {
+            sweep = new TokenSweep(intervalMs, wallClockMs);
+            nextSweepMs = clockMs.getAsLong() + intervalMs;
+        });
+    }
+
+    /**
      * Activates the controller. Call this when the node has begun to lead and has applied everything committed before.
      * Thread-safe.
      */
@@ -294,7 +346,7 @@ public final class Controller implements AutoCloseable {
         }
     }
 
-    private <R> CompletionStage<R> call(Function<MetadataImage, Decision<R>> decider) {
+    <R> CompletionStage<R> call(Function<MetadataImage, Decision<R>> decider) {
         var stage = new CompletableFuture<R>();
         if (!queue.offerCall(() -> decide(decider, stage), clockMs.getAsLong())) {
             stage.completeExceptionally(new ControllerException(
@@ -336,6 +388,7 @@ public final class Controller implements AutoCloseable {
         runCalls();
         fenceSilentBrokers();
         electRegularly();
+        removeExpiredTokens();
         probe();
         propose();
     }
@@ -355,7 +408,7 @@ public final class Controller implements AutoCloseable {
         long nowMs = clockMs.getAsLong();
         long regularMs = uncommitted.image() == null
                 ? nowMs + 1_000
-                : Math.min(nextFencingMs, Math.min(nextPreferredMs, nextUncleanMs));
+                : Math.min(Math.min(nextFencingMs, nextSweepMs), Math.min(nextPreferredMs, nextUncleanMs));
         return Math.max(1, Math.min(regularMs, probeMs) - nowMs);
     }
 
@@ -382,6 +435,7 @@ public final class Controller implements AutoCloseable {
         if (image.features().levels().isEmpty()) {
             LOG.debug("The metadata log is empty; the new cluster gets the features {}", config.featureLevels());
             uncommitted.add(Decision.of(features.bootstrap(image, config.featureLevels()), null));
+            uncommitted.add(Decision.of(initialUsers, null));
         }
         uncommitted.add(brokers.electMissingLeaders(image));
     }
@@ -445,6 +499,19 @@ public final class Controller implements AutoCloseable {
             uncommitted.add(elections);
             nextPreferredMs = preferred.areUnderWay() ? nowMs : nowMs + config.preferredElectionMs();
         }
+    }
+
+    private void removeExpiredTokens() {
+        if (uncommitted.image() == null || clockMs.getAsLong() < nextSweepMs) {
+            return;
+        }
+        nextSweepMs = clockMs.getAsLong() + sweep.intervalMs();
+        var decision =
+                TokensDecider.sweep(uncommitted.image(), sweep.wallClockMs().getAsLong());
+        if (decision.note() != null) {
+            LOG.info(decision.note());
+        }
+        uncommitted.add(decision);
     }
 
     private void propose() {

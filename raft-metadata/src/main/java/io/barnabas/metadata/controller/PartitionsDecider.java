@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
@@ -39,6 +40,12 @@ final class PartitionsDecider {
     }
 
     Decision<CreatePartitionsResponse> create(MetadataImage image, CreatePartitionsRequest request) {
+        return create(image, request, partitions -> true);
+    }
+
+    /** Adds partitions. The quota is asked last, with the new partitions of each topic that nothing else refuses. */
+    Decision<CreatePartitionsResponse> create(
+            MetadataImage image, CreatePartitionsRequest request, IntPredicate quota) {
         var response = new CreatePartitionsResponse();
         var topics = new LinkedHashMap<String, CreatePartitionsTopic>();
         var twice = new LinkedHashSet<String>();
@@ -68,6 +75,9 @@ final class PartitionsDecider {
             var refusal = add(image, topic, added);
             if (refusal == null) {
                 refusal = room.addPartitions(topic.name(), added);
+            }
+            if (refusal == null && !quota.test(added.size())) {
+                refusal = Refusal.OVER_QUOTA;
             }
             if (refusal == null) {
                 records.addAll(added);

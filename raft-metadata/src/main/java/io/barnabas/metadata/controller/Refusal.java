@@ -8,6 +8,9 @@ import io.barnabas.protocol.ErrorCode;
  * @param message for the client; null if Kafka sends none
  */
 public record Refusal(ErrorCode error, String message) {
+    /** The client has used up its {@code controller_mutation_rate}. */
+    static final Refusal OVER_QUOTA = new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED, null);
+
     /** A refusal with the default message of the error. */
     static Refusal of(ErrorCode error) {
         return new Refusal(error, error.message());

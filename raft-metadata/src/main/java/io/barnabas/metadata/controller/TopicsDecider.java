@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 import io.barnabas.metadata.image.MetadataImage;
@@ -53,8 +54,16 @@ final class TopicsDecider {
         this.ids = ids;
     }
 
-    /** Creates topics. All topics of a request are checked against the same image; only the room in the heaps is shared. */
     Decision<CreateTopicsResponse> create(MetadataImage image, CreateTopicsRequest request) {
+        return create(image, request, partitions -> true);
+    }
+
+    /**
+     * Creates topics. All topics of a request are checked against the same image; only the room in the heaps is shared.
+     *
+     * @param quota is asked last, with the partitions of each topic that nothing else refuses
+     */
+    Decision<CreateTopicsResponse> create(MetadataImage image, CreateTopicsRequest request, IntPredicate quota) {
         var response = new CreateTopicsResponse();
         var topics = new LinkedHashMap<String, CreatableTopic>();
         var twice = new LinkedHashSet<String>();
@@ -82,7 +91,7 @@ final class TopicsDecider {
         var note = new StringBuilder();
         var room = configs.heapRoom(image);
         for (var topic : topics.values()) {
-            var creation = create(image, topic, room);
+            var creation = create(image, topic, room, quota);
             response.topics().add(creation.result);
             records.addAll(creation.records);
             note.append(note.isEmpty() ? "" : ", ").append(topic.name());
@@ -129,7 +138,7 @@ final class TopicsDecider {
 
     private record Creation(List<? extends ApiMessage> records, CreatableTopicResult result) {}
 
-    private Creation create(MetadataImage image, CreatableTopic topic, HeapRoom room) {
+    private Creation create(MetadataImage image, CreatableTopic topic, HeapRoom room, IntPredicate quota) {
         var refusal = nameRefusal(image, topic.name());
         if (refusal != null) {
             return refused(topic, refusal);
@@ -160,6 +169,9 @@ final class TopicsDecider {
                 : assign(image, topic, id, partitions);
         if (refusal == null) {
             refusal = room.addPartitions(topic.name(), partitions);
+        }
+        if (refusal == null && !quota.test(partitions.size())) {
+            refusal = Refusal.OVER_QUOTA;
         }
         if (refusal != null) {
             return refused(topic, refusal);
@@ -290,9 +302,13 @@ final class TopicsDecider {
                 .errorMessage(refusal.message());
     }
 
-    /** Deletes topics by name or id. The caller has checked that {@code delete.topic.enable} allows it. */
     Decision<DeleteTopicsResponse> delete(MetadataImage image, DeleteTopicsRequest request) {
-        var deletion = new Deletion(image);
+        return delete(image, request, partitions -> true);
+    }
+
+    /** Deletes topics by name or id. The caller has checked that {@code delete.topic.enable} allows it. */
+    Decision<DeleteTopicsResponse> delete(MetadataImage image, DeleteTopicsRequest request, IntPredicate quota) {
+        var deletion = new Deletion(image, quota);
         request.topicNames().forEach(deletion::name);
         for (var topic : request.topics()) {
             deletion.nameOrId(topic.name(), topic.topicId());
@@ -303,14 +319,16 @@ final class TopicsDecider {
     /** Collects the topics of one DeleteTopics request. Topics that the request names twice are not deleted. */
     private static final class Deletion {
         private final MetadataImage image;
+        private final IntPredicate quota;
         private final DeleteTopicsResponse response = new DeleteTopicsResponse();
         private final LinkedHashSet<String> names = new LinkedHashSet<>();
         private final LinkedHashSet<String> namesTwice = new LinkedHashSet<>();
         private final LinkedHashSet<Uuid> ids = new LinkedHashSet<>();
         private final LinkedHashSet<Uuid> idsTwice = new LinkedHashSet<>();
 
-        Deletion(MetadataImage image) {
+        Deletion(MetadataImage image, IntPredicate quota) {
             this.image = image;
+            this.quota = quota;
         }
 
         void name(String name) {
@@ -378,14 +396,18 @@ final class TopicsDecider {
                 return Decision.nothing(response);
             }
             var records = new ArrayList<ApiMessage>(doomed.size());
+            var deleted = new ArrayList<String>();
             doomed.forEach((id, name) -> {
-                records.add(new RemoveTopicRecord().topicId(id));
-                add(name, id, new Refusal(ErrorCode.NONE, null));
+                if (quota.test(image.topics().byId(id).partitionCount())) {
+                    records.add(new RemoveTopicRecord().topicId(id));
+                    deleted.add(name);
+                    add(name, id, new Refusal(ErrorCode.NONE, null));
+                } else {
+                    add(name, id, Refusal.OVER_QUOTA);
+                }
             });
             return new Decision<>(
-                    records,
-                    response,
-                    records.isEmpty() ? null : "DeleteTopics: " + String.join(", ", doomed.values()));
+                    records, response, records.isEmpty() ? null : "DeleteTopics: " + String.join(", ", deleted));
         }
 
         private void add(String name, Uuid id, Refusal outcome) {

@@ -17,6 +17,13 @@ public record Acl(
         String host,
         byte operation,
         byte permissionType) {
+    /** In a filter, this code matches every type, operation or permission. */
+    public static final byte ANY = 1;
+    /** In a filter, this pattern type selects the ACLs that apply to a resource. */
+    public static final byte MATCH = 2;
+
+    public static final byte PREFIXED = 4;
+
     static Acl of(AccessControlEntryRecord record) {
         return new Acl(
                 record.resourceType(),

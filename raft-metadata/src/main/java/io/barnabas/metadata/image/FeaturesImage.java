@@ -11,7 +11,10 @@ public final class FeaturesImage {
     public static final String KRAFT_VERSION = "kraft.version";
     public static final String ELIGIBLE_LEADER_REPLICAS = "eligible.leader.replicas.version";
 
+    private static final short SCRAM_CREDENTIALS = 11;
+    private static final short DELEGATION_TOKENS = 14;
     private static final short CORDONED_DIRECTORIES = 30;
+    private static final short NETWORKS_IN_ACLS = 32;
     private static final short UNREGISTERED_CONTROLLERS = 33;
 
     static final FeaturesImage EMPTY = new FeaturesImage(TreePMap.empty());
@@ -50,6 +53,21 @@ public final class FeaturesImage {
     /** Whether the records can say that a controller is no longer registered (KIP-1312), as they can since release 4.4. */
     public boolean unregistersControllers() {
         return level(METADATA_VERSION) >= UNREGISTERED_CONTROLLERS;
+    }
+
+    /** Whether there are records for SCRAM credentials, as there are since release 3.5. */
+    public boolean storesScramCredentials() {
+        return level(METADATA_VERSION) >= SCRAM_CREDENTIALS;
+    }
+
+    /** Whether there are records for delegation tokens, as there are since release 3.6. */
+    public boolean storesDelegationTokens() {
+        return level(METADATA_VERSION) >= DELEGATION_TOKENS;
+    }
+
+    /** Whether the host of an ACL can be a network (KIP-1276), as it can since release 4.4. */
+    public boolean allowsNetworksInAcls() {
+        return level(METADATA_VERSION) >= NETWORKS_IN_ACLS;
     }
 
     FeaturesImage with(FeatureLevelRecord record) {

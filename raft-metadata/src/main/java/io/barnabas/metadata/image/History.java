@@ -67,6 +67,11 @@ public final class History {
         return other.index <= index && !contains(other);
     }
 
+    /** The id of the oldest era. It is random, all nodes know it, and no client does. */
+    public String oldestEra() {
+        return eras.isEmpty() ? FIRST_ERA : eras.firstEntry().getValue();
+    }
+
     /** Null if the era is forgotten. */
     private String eraAt(long someIndex) {
         var era = eras.lowerEntry(key(someIndex));

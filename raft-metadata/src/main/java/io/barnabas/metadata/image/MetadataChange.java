@@ -12,6 +12,7 @@ import java.util.Set;
 
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.AccessControlEntryRecord;
 import io.barnabas.protocol.metadata.BrokerRegistrationChangeRecord;
 import io.barnabas.protocol.metadata.ClearElrRecord;
 import io.barnabas.protocol.metadata.ConfigRecord;
@@ -19,6 +20,7 @@ import io.barnabas.protocol.metadata.FenceBrokerRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.PartitionRecord;
 import io.barnabas.protocol.metadata.RegisterBrokerRecord;
+import io.barnabas.protocol.metadata.RemoveAccessControlEntryRecord;
 import io.barnabas.protocol.metadata.RemoveTopicRecord;
 import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.protocol.metadata.UnfenceBrokerRecord;
@@ -26,7 +28,7 @@ import io.barnabas.protocol.metadata.UnregisterBrokerRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
- * The difference between an image and a later one: the topics, partitions, brokers and configs that changed. Listeners
+ * The difference between an image and a later one: the topics, partitions, brokers, configs and ACLs that changed. Listeners
  * look only at these, so that the cost of a change does not depend on the size of the cluster. Immutable.
  */
 public final class MetadataChange {
@@ -42,6 +44,7 @@ public final class MetadataChange {
     private final Map<Uuid, BitSet> topics = new HashMap<>();
 
     private final Set<Integer> brokerIds = new HashSet<>();
+    private final Set<Uuid> aclIds = new HashSet<>();
     private final Map<ResourceType, Set<String>> configs = new EnumMap<>(ResourceType.class);
 
     private MetadataChange(MetadataImage before, MetadataImage after, boolean isFromRecords) {
@@ -62,12 +65,13 @@ public final class MetadataChange {
         return change.withoutEqual();
     }
 
-    /** The change between any two images. Compares all topics, brokers and configs. */
+    /** The change between any two images. Compares all topics, brokers, configs and ACLs. */
     public static MetadataChange between(MetadataImage before, MetadataImage after) {
         var change = new MetadataChange(before, after, false);
         change.noteAllTopics();
         for (var image : List.of(before, after)) {
             image.cluster().brokers().forEach(broker -> change.brokerIds.add(broker.id()));
+            change.aclIds.addAll(image.acls().byId().keySet());
             for (var type : ResourceType.values()) {
                 image.configs().names(type).forEach(name -> change.noteConfig(type, name));
             }
@@ -76,13 +80,15 @@ public final class MetadataChange {
     }
 
     /**
-     * Removes topics, brokers and configs that are the same in both images, such as a topic that was created and
+     * Removes topics, brokers, configs and ACLs that are the same in both images, such as a topic that was created and
      * deleted in one batch.
      */
     private MetadataChange withoutEqual() {
         topics.keySet()
                 .removeIf(id -> before.topics().byId(id) == after.topics().byId(id));
         brokerIds.removeIf(id -> before.cluster().broker(id) == after.cluster().broker(id));
+        aclIds.removeIf(id ->
+                Objects.equals(before.acls().byId().get(id), after.acls().byId().get(id)));
         configs.forEach((type, names) -> names.removeIf(
                 name -> before.configs().of(type, name).equals(after.configs().of(type, name))));
         return this;
@@ -105,6 +111,10 @@ public final class MetadataChange {
             noteCleared(clear.topicName());
         } else if (record instanceof ConfigRecord config) {
             noteConfig(ResourceType.of(config.resourceType()), config.resourceName());
+        } else if (record instanceof AccessControlEntryRecord acl) {
+            aclIds.add(acl.id());
+        } else if (record instanceof RemoveAccessControlEntryRecord removal) {
+            aclIds.add(removal.id());
         } else {
             noteBroker(record);
         }
@@ -198,6 +208,11 @@ public final class MetadataChange {
     /** The ids of brokers that were registered, changed or removed. Unmodifiable. */
     public Set<Integer> brokerIds() {
         return Collections.unmodifiableSet(brokerIds);
+    }
+
+    /** The ids of the ACLs that were added, removed or replaced. Unmodifiable. */
+    public Set<Uuid> acls() {
+        return Collections.unmodifiableSet(aclIds);
     }
 
     /** The names of the resources of this type whose configs were set or removed. Unmodifiable. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 
 import io.barnabas.protocol.metadata.ClientQuotaRecord;
@@ -50,11 +51,21 @@ public record QuotaEntity(Map<String, String> names) {
         return names.get(type);
     }
 
-    /** A record for one quota of this entity, still without a value. */
+    /**
+     * A record for one quota of this entity, still without a value. Its types are sorted, as in Kafka's records: earlier
+     * releases take another order for another entity.
+     */
     public ClientQuotaRecord toRecord(String key) {
         List<ClientQuotaRecord.EntityData> parts = new ArrayList<>();
         names.forEach((type, name) ->
                 parts.add(new ClientQuotaRecord.EntityData().entityType(type).entityName(name)));
         return new ClientQuotaRecord().entity(parts).key(key);
+    }
+
+    @Override
+    public String toString() {
+        var parts = new StringJoiner(" and ");
+        names.forEach((type, name) -> parts.add(name == null ? "the default " + type : "the " + type + " " + name));
+        return parts.toString();
     }
 }

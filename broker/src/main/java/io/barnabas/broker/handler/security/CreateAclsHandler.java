@@ -1,14 +1,10 @@
 package io.barnabas.broker.handler.security;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.request.Access;
-import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Operation;
-import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -16,35 +12,37 @@ import io.barnabas.protocol.message.CreateAclsRequest;
 import io.barnabas.protocol.message.CreateAclsResponse;
 import io.barnabas.protocol.message.CreateAclsResponse.AclCreationResult;
 
-/** API 30 · CreateAcls · v1–3. Always SECURITY_DISABLED, as in Kafka without an authorizer. */
-final class CreateAclsHandler implements Handler<CreateAclsRequest> {
-    static final String NO_AUTHORIZER = "No Authorizer is configured.";
+/** API 30 · CreateAcls · v1–3. SECURITY_DISABLED if the controller has no authorizer, as in Kafka. */
+final class CreateAclsHandler extends ChangeHandler<CreateAclsRequest, CreateAclsResponse> {
+    private final boolean enforcesAcls;
 
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_ACLS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+    CreateAclsHandler(ControllerCall<CreateAclsRequest, CreateAclsResponse> controller, boolean enforcesAcls) {
+        super(ApiKey.CREATE_ACLS, Access.cluster(Operation.ALTER), controller);
+        this.enforcesAcls = enforcesAcls;
     }
 
     @Override
     public CompletionStage<CreateAclsResponse> handle(RequestContext context, CreateAclsRequest request) {
-        var response = new CreateAclsResponse();
-        request.creations().forEach(acl -> response.results()
-                .add(new AclCreationResult()
-                        .errorCode(ErrorCode.SECURITY_DISABLED.code())
-                        .errorMessage(NO_AUTHORIZER)));
-        return CompletableFuture.completedFuture(response);
+        request.creations()
+                .forEach(acl -> AclRequests.requireKnown(
+                        acl.resourceType(), acl.resourcePatternType(), acl.operation(), acl.permissionType()));
+        return super.handle(context, request).thenApply(response -> {
+            response.results().stream()
+                    .filter(result -> result.errorCode() == ErrorCode.SECURITY_DISABLED.code())
+                    .forEach(result -> result.errorMessage(AclRequests.whyDisabled(enforcesAcls)));
+            return response;
+        });
     }
 
     @Override
-    public CreateAclsResponse failure(RequestContext context, CreateAclsRequest request, ErrorCode error) {
+    CreateAclsResponse refusal(RequestContext context, CreateAclsRequest request, ErrorCode error, String message) {
+        return refusal(request, error, message);
+    }
+
+    static CreateAclsResponse refusal(CreateAclsRequest request, ErrorCode error, String message) {
         var response = new CreateAclsResponse();
         request.creations().forEach(acl -> response.results()
-                .add(new AclCreationResult().errorCode(error.code()).errorMessage(error.message())));
+                .add(new AclCreationResult().errorCode(error.code()).errorMessage(message)));
         return response;
     }
 }

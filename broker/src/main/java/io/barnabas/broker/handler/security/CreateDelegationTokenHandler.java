@@ -4,48 +4,84 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.request.Access;
-import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreateDelegationTokenRequest;
 import io.barnabas.protocol.message.CreateDelegationTokenResponse;
 
-/** API 38 · CreateDelegationToken · v1–3. Never allowed on a PLAINTEXT listener, as in Kafka. */
-final class CreateDelegationTokenHandler implements Handler<CreateDelegationTokenRequest> {
+/** API 38 · CreateDelegationToken · v1–3. A token for another owner needs CREATE_TOKENS on that user. */
+final class CreateDelegationTokenHandler
+        extends ChangeHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse> {
     private static final short FIRST_VERSION_WITH_REQUESTER = 3;
-    private static final long NONE = -1;
-    /** The principal type of every client, because this broker has no authentication. */
-    private static final String TYPE = "User";
+    private static final String USER = "User";
 
-    private static final String NAME = "ANONYMOUS";
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_DELEGATION_TOKEN;
+    CreateDelegationTokenHandler(
+            ControllerCall<CreateDelegationTokenRequest, CreateDelegationTokenResponse> controller) {
+        super(ApiKey.CREATE_DELEGATION_TOKEN, Access.FOR_ALL, controller);
     }
 
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
+    static String owner(RequestContext context, CreateDelegationTokenRequest request) {
+        return namesOwner(request)
+                ? request.ownerPrincipalType() + ":" + request.ownerPrincipalName()
+                : context.principal().text();
+    }
+
+    private static boolean namesOwner(CreateDelegationTokenRequest request) {
+        return request.ownerPrincipalName() != null
+                && !request.ownerPrincipalName().isEmpty();
     }
 
     @Override
     public CompletionStage<CreateDelegationTokenResponse> handle(
             RequestContext context, CreateDelegationTokenRequest request) {
-        var response = new CreateDelegationTokenResponse()
-                .errorCode(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code())
-                .principalType(TYPE)
-                .principalName(NAME)
-                .issueTimestampMs(NONE)
-                .expiryTimestampMs(NONE)
-                .maxTimestampMs(NONE);
-        if (context.apiVersion() >= FIRST_VERSION_WITH_REQUESTER) {
-            response.tokenRequesterPrincipalType(TYPE).tokenRequesterPrincipalName(NAME);
+        var error = check(context, request);
+        return error == ErrorCode.NONE
+                ? super.handle(context, request).thenApply(response -> withPrincipals(response, context, request))
+                : CompletableFuture.completedFuture(failure(context, request, error));
+    }
+
+    private static ErrorCode check(RequestContext context, CreateDelegationTokenRequest request) {
+        if (!TokenRequests.areAllowed(context)) {
+            return ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
         }
-        return CompletableFuture.completedFuture(response);
+        var owner = owner(context, request);
+        if (!owner.equals(context.principal().text())
+                && !context.allows(Operation.CREATE_TOKENS, ResourceType.USER, owner)) {
+            return ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
+        }
+        // Kafka accepts an owner such as Group:admin. Its token logs in as User:admin, past the ACLs about that user.
+        boolean ownerIsUser = !namesOwner(request) || USER.equals(request.ownerPrincipalType());
+        return ownerIsUser
+                        && request.renewers().stream()
+                                .allMatch(renewer -> renewer.principalType().equals(USER))
+                ? ErrorCode.NONE
+                : ErrorCode.INVALID_PRINCIPAL_TYPE;
+    }
+
+    @Override
+    CreateDelegationTokenResponse refusal(
+            RequestContext context, CreateDelegationTokenRequest request, ErrorCode error, String message) {
+        var response = new CreateDelegationTokenResponse()
+                .errorCode(error.code())
+                .issueTimestampMs(TokenRequests.NO_TIME)
+                .expiryTimestampMs(TokenRequests.NO_TIME)
+                .maxTimestampMs(TokenRequests.NO_TIME);
+        return withPrincipals(response, context, request);
+    }
+
+    private static CreateDelegationTokenResponse withPrincipals(
+            CreateDelegationTokenResponse response, RequestContext context, CreateDelegationTokenRequest request) {
+        var owner = owner(context, request);
+        response.principalType(TokenRequests.type(owner)).principalName(TokenRequests.name(owner));
+        if (context.apiVersion() >= FIRST_VERSION_WITH_REQUESTER) {
+            response.tokenRequesterPrincipalType(
+                            TokenRequests.type(context.principal().text()))
+                    .tokenRequesterPrincipalName(context.principal().name());
+        }
+        return response;
     }
 }

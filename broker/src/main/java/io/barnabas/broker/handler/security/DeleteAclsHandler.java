@@ -1,14 +1,10 @@
 package io.barnabas.broker.handler.security;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.request.Access;
-import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Operation;
-import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -16,33 +12,40 @@ import io.barnabas.protocol.message.DeleteAclsRequest;
 import io.barnabas.protocol.message.DeleteAclsResponse;
 import io.barnabas.protocol.message.DeleteAclsResponse.DeleteAclsFilterResult;
 
-/** API 31 · DeleteAcls · v1–3. Always SECURITY_DISABLED, as in Kafka without an authorizer. */
-final class DeleteAclsHandler implements Handler<DeleteAclsRequest> {
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_ACLS;
-    }
+/** API 31 · DeleteAcls · v1–3. SECURITY_DISABLED if the controller has no authorizer, as in Kafka. */
+final class DeleteAclsHandler extends ChangeHandler<DeleteAclsRequest, DeleteAclsResponse> {
+    private final boolean enforcesAcls;
 
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+    DeleteAclsHandler(ControllerCall<DeleteAclsRequest, DeleteAclsResponse> controller, boolean enforcesAcls) {
+        super(ApiKey.DELETE_ACLS, Access.cluster(Operation.ALTER), controller);
+        this.enforcesAcls = enforcesAcls;
     }
 
     @Override
     public CompletionStage<DeleteAclsResponse> handle(RequestContext context, DeleteAclsRequest request) {
-        var response = new DeleteAclsResponse();
-        request.filters().forEach(filter -> response.filterResults()
-                .add(new DeleteAclsFilterResult()
-                        .errorCode(ErrorCode.SECURITY_DISABLED.code())
-                        .errorMessage(CreateAclsHandler.NO_AUTHORIZER)));
-        return CompletableFuture.completedFuture(response);
+        request.filters()
+                .forEach(filter -> AclRequests.requireKnown(
+                        filter.resourceTypeFilter(),
+                        filter.patternTypeFilter(),
+                        filter.operation(),
+                        filter.permissionType()));
+        return super.handle(context, request).thenApply(response -> {
+            response.filterResults().stream()
+                    .filter(result -> result.errorCode() == ErrorCode.SECURITY_DISABLED.code())
+                    .forEach(result -> result.errorMessage(AclRequests.whyDisabled(enforcesAcls)));
+            return response;
+        });
     }
 
     @Override
-    public DeleteAclsResponse failure(RequestContext context, DeleteAclsRequest request, ErrorCode error) {
+    DeleteAclsResponse refusal(RequestContext context, DeleteAclsRequest request, ErrorCode error, String message) {
+        return refusal(request, error, message);
+    }
+
+    static DeleteAclsResponse refusal(DeleteAclsRequest request, ErrorCode error, String message) {
         var response = new DeleteAclsResponse();
         request.filters().forEach(filter -> response.filterResults()
-                .add(new DeleteAclsFilterResult().errorCode(error.code()).errorMessage(error.message())));
+                .add(new DeleteAclsFilterResult().errorCode(error.code()).errorMessage(message)));
         return response;
     }
 }

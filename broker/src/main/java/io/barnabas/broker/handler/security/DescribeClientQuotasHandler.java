@@ -1,10 +1,13 @@
 package io.barnabas.broker.handler.security;
 
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -12,21 +15,28 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.metadata.image.QuotaEntity;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeClientQuotasRequest;
 import io.barnabas.protocol.message.DescribeClientQuotasRequest.ComponentData;
 import io.barnabas.protocol.message.DescribeClientQuotasResponse;
+import io.barnabas.protocol.message.DescribeClientQuotasResponse.EntityData;
+import io.barnabas.protocol.message.DescribeClientQuotasResponse.EntryData;
+import io.barnabas.protocol.message.DescribeClientQuotasResponse.ValueData;
 
-/**
- * API 48 · DescribeClientQuotas · v0–1. This broker has no quotas, so the response is empty. An invalid filter is
- * refused, as in Kafka.
- */
+/** API 48 · DescribeClientQuotas · v0–1. Lists the quotas of the entities that a filter matches. */
 final class DescribeClientQuotasHandler implements Handler<DescribeClientQuotasRequest> {
     private static final byte EXACT = 0;
     private static final byte DEFAULT = 1;
     private static final byte SPECIFIED = 2;
-    private static final Set<String> ENTITY_TYPES = Set.of("user", "client-id", "ip");
+    private static final Set<String> ENTITY_TYPES = Set.of(QuotaEntity.USER, QuotaEntity.CLIENT_ID, QuotaEntity.IP);
+
+    private final Cluster cluster;
+
+    DescribeClientQuotasHandler(Cluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Override
     public ApiKey api() {
@@ -44,7 +54,7 @@ final class DescribeClientQuotasHandler implements Handler<DescribeClientQuotasR
         return CompletableFuture.completedFuture(answer(request));
     }
 
-    private static DescribeClientQuotasResponse answer(DescribeClientQuotasRequest request) {
+    private DescribeClientQuotasResponse answer(DescribeClientQuotasRequest request) {
         var types = new HashSet<String>();
         for (var component : request.components()) {
             var type = component.entityType();
@@ -63,11 +73,33 @@ final class DescribeClientQuotasHandler implements Handler<DescribeClientQuotasR
             }
             types.add(type);
         }
-        return types.contains("ip") && types.size() > 1
+        return types.contains(QuotaEntity.IP) && types.size() > 1
                 ? refused(
                         "Invalid entity filter component combination. IP filter component should not be used with user or"
                                 + " clientId filter component.")
-                : new DescribeClientQuotasResponse();
+                : new DescribeClientQuotasResponse()
+                        .entries(cluster.image().clientQuotas().all().entrySet().stream()
+                                .filter(quotas -> matches(request, quotas.getKey()))
+                                .map(quotas -> entry(quotas.getKey(), quotas.getValue()))
+                                .toList());
+    }
+
+    private static boolean matches(DescribeClientQuotasRequest request, QuotaEntity entity) {
+        return (!request.strict()
+                        || entity.names().size() == request.components().size())
+                && request.components().stream()
+                        .allMatch(component -> entity.has(component.entityType())
+                                && (component.matchType() == SPECIFIED
+                                        || Objects.equals(component.match(), entity.name(component.entityType()))));
+    }
+
+    private static EntryData entry(QuotaEntity entity, Map<String, Double> quotas) {
+        var entry = new EntryData();
+        entity.names().forEach((type, name) -> entry.entity()
+                .add(new EntityData().entityType(type).entityName(name)));
+        quotas.forEach(
+                (key, value) -> entry.values().add(new ValueData().key(key).value(value)));
+        return entry;
     }
 
     private static String matchError(ComponentData component) {

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -11,17 +12,22 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.metadata.image.ScramImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeUserScramCredentialsRequest;
 import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse;
+import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse.CredentialInfo;
 import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
 
-/**
- * API 50 · DescribeUserScramCredentials · v0. No user has SCRAM credentials, so each requested user gets
- * RESOURCE_NOT_FOUND.
- */
+/** API 50 · DescribeUserScramCredentials · v0. Shows mechanisms and iterations, but neither salts nor keys. */
 final class DescribeUserScramCredentialsHandler implements Handler<DescribeUserScramCredentialsRequest> {
+    private final Cluster cluster;
+
+    DescribeUserScramCredentialsHandler(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
     @Override
     public ApiKey api() {
         return ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS;
@@ -35,23 +41,32 @@ final class DescribeUserScramCredentialsHandler implements Handler<DescribeUserS
     @Override
     public CompletionStage<DescribeUserScramCredentialsResponse> handle(
             RequestContext context, DescribeUserScramCredentialsRequest request) {
-        var response = new DescribeUserScramCredentialsResponse();
-        if (request.users() != null) {
-            var timesAsked = new LinkedHashMap<String, Integer>();
+        var scram = cluster.image().scram();
+        var timesAsked = new LinkedHashMap<String, Integer>();
+        if (request.users() == null || request.users().isEmpty()) {
+            scram.users().forEach(user -> timesAsked.put(user, 1));
+        } else {
             request.users().forEach(user -> timesAsked.merge(user.name(), 1, Integer::sum));
-            timesAsked.forEach((user, times) -> response.results().add(result(user, times > 1)));
         }
+        var response = new DescribeUserScramCredentialsResponse();
+        timesAsked.forEach((user, times) -> response.results().add(result(scram, user, times > 1)));
         return CompletableFuture.completedFuture(response);
     }
 
-    private static DescribeUserScramCredentialsResult result(String user, boolean isDuplicate) {
+    private static DescribeUserScramCredentialsResult result(ScramImage scram, String user, boolean isDuplicate) {
         var result = new DescribeUserScramCredentialsResult().user(user);
-        return isDuplicate
-                ? result.errorCode(ErrorCode.DUPLICATE_RESOURCE.code())
-                        .errorMessage("Cannot describe SCRAM credentials for the same user twice in a single request: "
-                                + user)
-                : result.errorCode(ErrorCode.RESOURCE_NOT_FOUND.code())
-                        .errorMessage("Attempt to describe a user credential that does not exist: " + user);
+        if (isDuplicate) {
+            return result.errorCode(ErrorCode.DUPLICATE_RESOURCE.code())
+                    .errorMessage(
+                            "Cannot describe SCRAM credentials for the same user twice in a single request: " + user);
+        } else if (scram.credentials(user).isEmpty()) {
+            return result.errorCode(ErrorCode.RESOURCE_NOT_FOUND.code())
+                    .errorMessage("Attempt to describe a user credential that does not exist: " + user);
+        }
+        return result.credentialInfos(scram.credentials(user).stream()
+                .map(credential ->
+                        new CredentialInfo().mechanism(credential.mechanism()).iterations(credential.iterations()))
+                .toList());
     }
 
     @Override

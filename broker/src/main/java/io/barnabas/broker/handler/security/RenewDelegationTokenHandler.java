@@ -4,35 +4,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.request.Access;
-import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RenewDelegationTokenRequest;
 import io.barnabas.protocol.message.RenewDelegationTokenResponse;
 
-/** API 39 · RenewDelegationToken · v1–2. Never allowed on a PLAINTEXT listener, as in Kafka. */
-final class RenewDelegationTokenHandler implements Handler<RenewDelegationTokenRequest> {
-    private static final long NONE = -1;
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.RENEW_DELEGATION_TOKEN;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
+/** API 39 · RenewDelegationToken · v1–2. Only the owner and the renewers of a token may send it. */
+final class RenewDelegationTokenHandler
+        extends ChangeHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse> {
+    RenewDelegationTokenHandler(ControllerCall<RenewDelegationTokenRequest, RenewDelegationTokenResponse> controller) {
+        super(ApiKey.RENEW_DELEGATION_TOKEN, Access.FOR_ALL, controller);
     }
 
     @Override
     public CompletionStage<RenewDelegationTokenResponse> handle(
             RequestContext context, RenewDelegationTokenRequest request) {
-        return CompletableFuture.completedFuture(new RenewDelegationTokenResponse()
-                .errorCode(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.code())
-                .expiryTimestampMs(NONE));
+        return TokenRequests.areAllowed(context)
+                ? super.handle(context, request)
+                : CompletableFuture.completedFuture(
+                        failure(context, request, ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED));
+    }
+
+    @Override
+    RenewDelegationTokenResponse refusal(
+            RequestContext context, RenewDelegationTokenRequest request, ErrorCode error, String message) {
+        return new RenewDelegationTokenResponse().errorCode(error.code()).expiryTimestampMs(TokenRequests.NO_TIME);
     }
 }

@@ -3,31 +3,53 @@ package io.barnabas.broker.handler.security;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.channel.Forwarding;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.UnsupportedLog;
+import io.barnabas.broker.security.token.TokenSecret;
+import io.barnabas.metadata.controller.Controller;
+import io.barnabas.storage.runtime.Clock;
 
 /** Lists the handlers of this package. */
 public final class SecurityHandlers {
     private SecurityHandlers() {}
 
-    /** The handlers that brokers and controllers have in common. */
-    public static List<Handler<?>> ofController(UnsupportedLog unsupported) {
-        return List.of(
-                new SaslHandshakeHandler(unsupported),
-                new SaslAuthenticateHandler(),
-                new DescribeAclsHandler(),
-                new CreateAclsHandler(),
-                new DeleteAclsHandler(),
-                new CreateDelegationTokenHandler(),
-                new RenewDelegationTokenHandler(),
-                new ExpireDelegationTokenHandler(),
-                new DescribeDelegationTokenHandler(),
-                new DescribeUserScramCredentialsHandler());
+    /** @param cluster the newest committed metadata */
+    public static List<Handler<?>> ofController(
+            BrokerConfig config, Controller controller, Cluster cluster, Clock clock) {
+        var changes = new LocalChanges(config, controller, clock);
+        var handlers = common(config, cluster, clock);
+        handlers.add(new CreateAclsHandler(changes::createAcls, config.enforcesAcls()));
+        handlers.add(new DeleteAclsHandler(changes::deleteAcls, config.enforcesAcls()));
+        handlers.add(new AlterUserScramCredentialsHandler(changes::alterUsers));
+        handlers.add(new AlterClientQuotasHandler(changes::alterQuotas));
+        handlers.add(new CreateDelegationTokenHandler(changes::createToken));
+        handlers.add(new RenewDelegationTokenHandler(changes::renewToken));
+        handlers.add(new ExpireDelegationTokenHandler(changes::expireToken));
+        return handlers;
     }
 
-    public static List<Handler<?>> ofBroker(UnsupportedLog unsupported) {
-        var handlers = new ArrayList<>(ofController(unsupported));
-        handlers.add(new DescribeClientQuotasHandler());
+    public static List<Handler<?>> ofBroker(BrokerConfig config, Forwarding forwarding, Cluster cluster, Clock clock) {
+        var handlers = common(config, cluster, clock);
+        handlers.add(new DescribeClientQuotasHandler(cluster));
+        handlers.add(new CreateAclsHandler(forwarding::forward, config.enforcesAcls()));
+        handlers.add(new DeleteAclsHandler(forwarding::forward, config.enforcesAcls()));
+        handlers.add(new AlterUserScramCredentialsHandler(forwarding::forward));
+        handlers.add(new AlterClientQuotasHandler(forwarding::forward));
+        handlers.add(new CreateDelegationTokenHandler(forwarding::forward));
+        handlers.add(new RenewDelegationTokenHandler(forwarding::forward));
+        handlers.add(new ExpireDelegationTokenHandler(forwarding::forward));
         return handlers;
+    }
+
+    private static List<Handler<?>> common(BrokerConfig config, Cluster cluster, Clock clock) {
+        return new ArrayList<>(List.of(
+                new SaslHandshakeHandler(new UnsupportedLog(clock::nanoTime)),
+                new SaslAuthenticateHandler(),
+                new DescribeAclsHandler(cluster, config.enforcesAcls()),
+                new DescribeUserScramCredentialsHandler(cluster),
+                new DescribeDelegationTokenHandler(cluster, TokenSecret.of(config))));
     }
 }

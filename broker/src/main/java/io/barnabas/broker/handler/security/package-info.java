@@ -1,6 +1,5 @@
 /**
- * Handlers of the APIs for ACLs, quotas, credentials, delegation tokens and SASL. This broker has none of these
- * features, and responds like an Apache Kafka broker that does not use them. Requests that would change quotas or
- * credentials are not supported, so that nobody believes that they take effect.
+ * Handlers of the APIs for ACLs, quotas, SCRAM credentials, delegation tokens and SASL. Each node describes them from its
+ * own metadata; the active controller changes them.
  */
 package io.barnabas.broker.handler.security;

@@ -2,6 +2,7 @@ package io.barnabas.broker.security.token;
 
 import java.security.GeneralSecurityException;
 import java.util.Base64;
+import java.util.HexFormat;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -15,6 +16,7 @@ public final class TokenSecret {
     public static final String KEY = "delegation.token.secret.key";
 
     private static final String ALGORITHM = "HmacSHA512";
+    private static final int FINGERPRINT_BYTES = 4;
 
     private final SecretKeySpec key;
 
@@ -36,6 +38,11 @@ public final class TokenSecret {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("This Java runtime has no " + ALGORITHM, e);
         }
+    }
+
+    /** Tells this secret from others, and is too short to be the password of a token. */
+    public String fingerprint() {
+        return HexFormat.of().formatHex(hmac("fingerprint of the secret"), 0, FINGERPRINT_BYTES);
     }
 
     /** The password with which the holder of a token logs in over SCRAM. */

@@ -1,2 +1,2 @@
-/** The secret from which the passwords of delegation tokens are derived. */
+/** Derives the passwords of delegation tokens from the secret that all nodes share. */
 package io.barnabas.broker.security.token;

@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.config.UnenforcedSecurity;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -48,7 +47,6 @@ final class AdoptionObstacles {
         var obstacles = new AdoptionObstacles(config, node, metadata);
         obstacles.checkCluster();
         obstacles.checkRelease();
-        obstacles.checkAcls();
         obstacles.checkRemoteStorage();
         if (obstacles.found.isEmpty()) {
             obstacles.checkDirectories();
@@ -78,13 +76,6 @@ final class AdoptionObstacles {
         if (Release.ofLevel(level).isEmpty()) {
             found.add("The metadata.version of the cluster, " + level
                     + ", is unknown here. Use a Barnabas that knows this release of Apache Kafka.");
-        }
-    }
-
-    private void checkAcls() {
-        if (UnenforcedSecurity.reliesOnNoAcls(config) && !image.acls().isEmpty()) {
-            found.add("The cluster has ACLs, which this version keeps but cannot enforce. "
-                    + UnenforcedSecurity.HOW_TO_GO_ON);
         }
     }
 

@@ -20,6 +20,7 @@ import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.FeaturesImage;
 import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.TokenFingerprint;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.VotersRecord;
@@ -155,6 +156,7 @@ public final class HandBack implements Closeable {
         if (record instanceof ConfigRecord config) {
             var table = config.resourceType() == ResourceType.TOPIC.id() ? ConfigTable.TOPIC : ConfigTable.BROKER;
             return !History.isOwn(record)
+                    && !TokenFingerprint.isOwn(record)
                     && table.find(config.name()).filter(key -> key.own()).isEmpty();
         }
         return !(record instanceof FeatureLevelRecord level) || !level.name().equals(FeaturesImage.KRAFT_VERSION);

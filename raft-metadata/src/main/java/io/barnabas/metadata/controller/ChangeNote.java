@@ -1,0 +1,41 @@
+package io.barnabas.metadata.controller;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds the log line that says who has changed ACLs, users or quotas. It names only the first changes. */
+final class ChangeNote {
+    private static final int MAX_NAMED = 10;
+
+    private final String requester;
+    private final List<String> named = new ArrayList<>();
+    private int count;
+
+    ChangeNote(String requester) {
+        this.requester = requester;
+    }
+
+    /** A line about one change. */
+    static String of(String requester, String change) {
+        var note = new ChangeNote(requester);
+        note.add(change);
+        return note.line();
+    }
+
+    /** @param change continues a sentence that begins with the requester; must not contain a secret */
+    void add(String change) {
+        if (++count <= MAX_NAMED) {
+            named.add(change);
+        }
+    }
+
+    /** Null if nothing has changed. */
+    String line() {
+        if (count == 0) {
+            return null;
+        }
+        var more = count > MAX_NAMED ? "; and made " + (count - MAX_NAMED) + " more changes" : "";
+        // The names come from clients, which must not forge lines of the log.
+        return (requester + " " + String.join("; ", named) + more).replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
+    }
+}
