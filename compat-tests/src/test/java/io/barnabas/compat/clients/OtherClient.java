@@ -37,7 +37,7 @@ public final class OtherClient {
     }
 
     /** The jar on this class path. */
-    static Path current() {
+    public static Path current() {
         return entries().filter(OtherClient::isClient).findFirst().orElseThrow();
     }
 

@@ -5,13 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * kafkajs, a client in JavaScript. It needs node. npm installs the package in {@code target/kafkajs} at the first run.
  */
-final class KafkaJs {
+public final class KafkaJs {
     private static final String VERSION = "2.2.4";
     private static final Path HOME = Path.of("target", "kafkajs").toAbsolutePath();
     private static final Path PACKAGE =
@@ -21,7 +22,7 @@ final class KafkaJs {
     private KafkaJs() {}
 
     /** Installs the package if necessary. If this is not possible, returns the reason. */
-    static Optional<String> missing() throws InterruptedException {
+    public static Optional<String> missing() throws InterruptedException {
         try {
             Files.createDirectories(HOME);
             if (Files.exists(PACKAGE)) {
@@ -52,13 +53,20 @@ final class KafkaJs {
 
     /** The command line of a group member. */
     static List<String> member(String bootstrapServers, String group, String topic) {
+        return command("member.js", bootstrapServers, group, topic);
+    }
+
+    /** The command line of one of the scripts among the resources. */
+    public static List<String> command(String name, String... arguments) {
         // Copy the script next to the package, because node looks for packages there.
-        Path script = HOME.resolve("member.js");
-        try (var source = KafkaJs.class.getResourceAsStream("/kafkajs/member.js")) {
+        Path script = HOME.resolve(name);
+        try (var source = KafkaJs.class.getResourceAsStream("/kafkajs/" + name)) {
             Files.write(script, source.readAllBytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return List.of("node", script.toString(), bootstrapServers, group, topic);
+        var command = new ArrayList<>(List.of("node", script.toString()));
+        command.addAll(List.of(arguments));
+        return command;
     }
 }

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Finds kcat, a client based on librdkafka, on this machine. */
-final class Kcat {
-    static final Path PATH = Path.of("/usr/bin/kcat");
+public final class Kcat {
+    public static final Path PATH = Path.of("/usr/bin/kcat");
 
     private Kcat() {}
 
-    static boolean present() {
+    public static boolean present() {
         return Files.isExecutable(PATH);
     }
 

@@ -104,7 +104,7 @@ public final class KerberosServer implements ServerMechanism {
         @Override
         public Step accept(byte[] token) {
             if (token.length > MAX_BYTES) {
-                return new Refusal("", "the Kerberos message has more than " + MAX_BYTES + " bytes");
+                return Refusal.invalid("the Kerberos message has more than " + MAX_BYTES + " bytes");
             }
             try {
                 if (server == null) {
@@ -115,7 +115,7 @@ public final class KerberosServer implements ServerMechanism {
                 return server.isComplete() ? conclude(server.getAuthorizationID(), bytes) : new Challenge(bytes);
             } catch (SaslException | RuntimeException e) {
                 var reason = Kerberos.reasonOf(e);
-                return PASSES_BY_ITSELF.matcher(reason).find() ? new Refusal(null, reason) : new Refusal("", reason);
+                return PASSES_BY_ITSELF.matcher(reason).find() ? new Refusal(null, reason) : Refusal.invalid(reason);
             }
         }
 
@@ -123,7 +123,7 @@ public final class KerberosServer implements ServerMechanism {
             return rules.userOf(principal)
                     .<Step>map(user ->
                             new Success(bytes, Principal.user(user, Principal.Proof.CREDENTIALS), Long.MAX_VALUE))
-                    .orElseGet(() -> new Refusal("", NameRules.KEY + " gives no user's name for " + principal));
+                    .orElseGet(() -> Refusal.invalid(NameRules.KEY + " gives no user's name for " + principal));
         }
 
         @Override

@@ -100,11 +100,11 @@ public final class OAuthServer implements ServerMechanism {
             if (rejected != null) {
                 return Arrays.equals(bytes, ACKNOWLEDGEMENT)
                         ? new Refusal(rejected.json(), rejected.reason())
-                        : new Refusal("", rejected.reason());
+                        : Refusal.invalid(rejected.reason());
             }
             return FirstMessage.parse(bytes)
                     .map(this::judge)
-                    .orElseGet(() -> new Refusal("", "the first message is malformed or too large"));
+                    .orElseGet(() -> Refusal.invalid("the first message is malformed or too large"));
         }
 
         private Step judge(FirstMessage message) {

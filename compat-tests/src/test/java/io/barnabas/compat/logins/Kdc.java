@@ -1,0 +1,116 @@
+package io.barnabas.compat.logins;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.storage.testing.FreePorts;
+import org.apache.kerby.kerberos.kerb.KrbException;
+import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
+
+/** Apache Kerby on loopback. It also becomes the KDC of this JVM. */
+final class Kdc implements AutoCloseable {
+    static final String REALM = "EXAMPLE.COM";
+
+    /** The name that Java's clients find for 127.0.0.1, and so put into a broker's principal. */
+    static final String HOST = hostName();
+
+    static final String BROKER = "kafka/" + HOST;
+
+    private static final String CONFIG_PROPERTY = "java.security.krb5.conf";
+
+    private final Path folder;
+    private final int port = FreePorts.take(1).get(0);
+    private final SimpleKdcServer server = new SimpleKdcServer();
+
+    /** Starts with the principals alice and {@link #BROKER}, and these. */
+    Kdc(Path folder, String... principals) throws IOException, KrbException {
+        this.folder = Files.createDirectories(folder);
+        server.setWorkDir(Files.createDirectory(folder.resolve("kerby")).toFile());
+        server.setKdcRealm(REALM);
+        server.setKdcHost("127.0.0.1");
+        server.setAllowUdp(false);
+        server.setKdcTcpPort(port);
+        server.init();
+        server.start();
+        add("alice");
+        add(BROKER);
+        for (var principal : principals) {
+            add(principal);
+        }
+        comeBack();
+        System.setProperty(CONFIG_PROPERTY, config().toString());
+    }
+
+    private static String hostName() {
+        try {
+            return InetAddress.getByName("127.0.0.1").getCanonicalHostName();
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void add(String principal) throws KrbException {
+        server.createPrincipal(principal);
+        server.exportPrincipal(principal, keytab(principal).toFile());
+    }
+
+    Path config() {
+        return folder.resolve("krb5.conf");
+    }
+
+    String jvmOption() {
+        return "-D" + CONFIG_PROPERTY + "=" + config();
+    }
+
+    Path keytab(String principal) {
+        return folder.resolve(principal.replace('/', '-') + ".keytab");
+    }
+
+    /** The JAAS settings with which this principal logs in or accepts logins. */
+    String jaas(String principal) {
+        return Jaas.KERBEROS_MODULE + " required useKeyTab=true storeKey=true refreshKrb5Config=true keyTab=\""
+                + keytab(principal) + "\" principal=\"" + principal + "@" + REALM + "\";";
+    }
+
+    /** Does what kinit does. */
+    void fillCache(String principal, Path cache) throws KrbException {
+        var client = server.getKrbClient();
+        client.storeTicket(client.requestTgt(principal, keytab(principal).toFile()), cache.toFile());
+    }
+
+    /** Whoever reads krb5.conf from now on finds the KDC's port closed. */
+    void goAway() throws IOException {
+        writeConfig(FreePorts.take(1).get(0));
+    }
+
+    void comeBack() throws IOException {
+        writeConfig(port);
+    }
+
+    private void writeConfig(int kdcPort) throws IOException {
+        Files.writeString(config(), """
+                [libdefaults]
+                default_realm = %1$s
+                udp_preference_limit = 1
+                dns_lookup_kdc = false
+                dns_lookup_realm = false
+                dns_uri_lookup = false
+                dns_canonicalize_hostname = false
+                qualify_shortname = ""
+                rdns = false
+                [realms]
+                %1$s = {
+                  kdc = 127.0.0.1:%2$d
+                }
+                """.formatted(REALM, kdcPort));
+    }
+
+    @Override
+    public void close() throws KrbException {
+        server.stop();
+        System.clearProperty(CONFIG_PROPERTY);
+    }
+}
