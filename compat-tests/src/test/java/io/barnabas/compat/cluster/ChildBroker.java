@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.client.security.KeyStores;
@@ -236,7 +237,8 @@ public final class ChildBroker implements AutoCloseable {
             Files.createDirectories(dir);
         }
         List<String> lines = new ArrayList<>();
-        properties.forEach((key, value) -> lines.add(key + "=" + value.replace("\\", "\\\\").replace("\n", "\\n")));
+        properties.forEach((key, value) ->
+                lines.add(key + "=" + value.replace("\\", "\\\\").replace("\n", "\\n")));
         Files.write(configFile(), lines);
     }
 

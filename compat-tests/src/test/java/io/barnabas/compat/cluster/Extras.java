@@ -50,7 +50,8 @@ public record Extras(List<Listener> listeners, List<String> jvmOptions, List<Str
         var options = Stream.concat(ChildBroker.FOR_LITTLE_WORK.stream(), jvmOptions.stream())
                 .toList();
         var nodes = ChildBroker.unformatted(product, home, roles, Map.of(), options);
-        boolean hasOneBroker = roles.stream().filter(role -> role != Role.CONTROLLER).count() == 1;
+        boolean hasOneBroker =
+                roles.stream().filter(role -> role != Role.CONTROLLER).count() == 1;
         for (var node : nodes) {
             node.configure(hasOneBroker ? ChildBroker.FOR_ONE_BROKER : Map.of());
             node.listen(listeners, !settings.containsKey("security.inter.broker.protocol"));

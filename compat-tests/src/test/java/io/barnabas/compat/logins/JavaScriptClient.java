@@ -51,7 +51,8 @@ final class JavaScriptClient implements ClientLibrary {
         }
         if (attempt.login() != Login.NONE) {
             var mechanism = attempt.login().mechanism.toLowerCase(Locale.ROOT);
-            settings.put("sasl", Map.of("mechanism", mechanism, "username", attempt.user(), "password", attempt.secret()));
+            settings.put(
+                    "sasl", Map.of("mechanism", mechanism, "username", attempt.user(), "password", attempt.secret()));
         }
         return settings;
     }

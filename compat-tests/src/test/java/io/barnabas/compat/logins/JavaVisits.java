@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
+
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -114,7 +115,8 @@ public final class JavaVisits {
                     throw new UnsupportedCallbackException(callback);
                 }
                 long now = System.currentTimeMillis();
-                request.token(new Token(token, Set.of(), now + Duration.ofHours(1).toMillis(), "alice", now));
+                request.token(
+                        new Token(token, Set.of(), now + Duration.ofHours(1).toMillis(), "alice", now));
             }
         }
 

@@ -69,7 +69,8 @@ class KerberosIT {
         try (var bob = client(kdc.jaas("Bob/admin"));
                 var alice = client(kdc.jaas("alice"))) {
             assertEquals("User:bob-admin", logIn(bob));
-            assertEquals("sasl.kerberos.principal.to.local.rules gives no user's name for alice@EXAMPLE.COM", logIn(alice));
+            assertEquals(
+                    "sasl.kerberos.principal.to.local.rules gives no user's name for alice@EXAMPLE.COM", logIn(alice));
         }
     }
 
@@ -113,7 +114,8 @@ class KerberosIT {
             var ticket = client.begin(Kdc.HOST).respond(new byte[0]);
             var server = server();
             assertInstanceOf(Challenge.class, server.begin().accept(ticket));
-            assertNull(assertInstanceOf(Refusal.class, server.begin().accept(ticket)).message());
+            assertNull(assertInstanceOf(Refusal.class, server.begin().accept(ticket))
+                    .message());
 
             var random = new Random(1);
             for (int i = 0; i < 1000; i++) {
@@ -133,15 +135,21 @@ class KerberosIT {
     void aKeytabWithoutTheKeyStopsTheStart() {
         var jaas = kdc.jaas("alice").replace("alice@", "carol@");
         settings.put(SERVER_JAAS, jaas);
-        var expected = "The keytab " + kdc.keytab("alice") + " cannot be read, or has no usable key of carol@EXAMPLE.COM.";
-        assertEquals(expected, assertThrows(SettingsException.class, this::server).getMessage());
-        assertEquals(expected, assertThrows(SettingsException.class, () -> client(jaas)).getMessage());
+        var expected =
+                "The keytab " + kdc.keytab("alice") + " cannot be read, or has no usable key of carol@EXAMPLE.COM.";
+        assertEquals(
+                expected, assertThrows(SettingsException.class, this::server).getMessage());
+        assertEquals(
+                expected,
+                assertThrows(SettingsException.class, () -> client(jaas)).getMessage());
     }
 
     @Test
     void twoDifferentServiceNamesAreRefused() {
         var jaas = kdc.jaas("alice").replace(";", " serviceName=other;");
-        assertTrue(assertThrows(SettingsException.class, () -> client(jaas)).getMessage().contains("differ"));
+        assertTrue(assertThrows(SettingsException.class, () -> client(jaas))
+                .getMessage()
+                .contains("differ"));
     }
 
     private ClientMechanism client(String jaas) {

@@ -18,11 +18,13 @@ import io.barnabas.storage.testing.Wait;
 /** Debian's librdkafka, through kcat. It is older than 2.6.1, so its SCRAM repeats the nonce. */
 record Librdkafka(Kdc kdc) implements ClientLibrary {
     /** This build makes only unsigned tokens, and cannot log in again. */
-    private static final Set<Login> UNKNOWN = Set.of(Login.DELEGATION_TOKEN, Login.BEARER_TOKEN, Login.CLIENT_CREDENTIALS);
+    private static final Set<Login> UNKNOWN =
+            Set.of(Login.DELEGATION_TOKEN, Login.BEARER_TOKEN, Login.CLIENT_CREDENTIALS);
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Pattern TOPIC = Pattern.compile("topic \"(.*)\" with");
-    private static final Pattern LOGIN_ERROR = Pattern.compile("(SASL (?:authentication error|\\S+ mechanism).*?) \\(after");
+    private static final Pattern LOGIN_ERROR =
+            Pattern.compile("(SASL (?:authentication error|\\S+ mechanism).*?) \\(after");
     private static final Pattern TLS_ERROR = Pattern.compile("certificate verify failed|alert");
 
     static boolean hasKerberos() throws IOException {
@@ -52,7 +54,9 @@ record Librdkafka(Kdc kdc) implements ClientLibrary {
         output(kcat, folder, Files.writeString(folder.resolve("input"), value), "-P", "-t", SecuredBrokers.TOPIC);
         var read = output(kcat, folder, null, "-C", "-t", SecuredBrokers.TOPIC, "-o", "-1", "-c", "1");
         var topics = TOPIC.matcher(output(kcat, folder, null, "-L", "-m", "60")).results();
-        return read.equals(value) ? "sees " + topics.map(found -> found.group(1)).sorted().toList() : "reads " + read;
+        return read.equals(value)
+                ? "sees " + topics.map(found -> found.group(1)).sorted().toList()
+                : "reads " + read;
     }
 
     private static String output(List<String> kcat, Path folder, Path input, String... arguments)
@@ -93,7 +97,8 @@ record Librdkafka(Kdc kdc) implements ClientLibrary {
         var attempt = visit.attempt();
         var settings = new ArrayList<>(List.of("security.protocol=" + attempt.protocol()));
         if (attempt.trusts() != null) {
-            settings.add("ssl.ca.location=" + Files.writeString(folder.resolve("ca"), attempt.trusts().certificatePem()));
+            settings.add("ssl.ca.location="
+                    + Files.writeString(folder.resolve("ca"), attempt.trusts().certificatePem()));
         }
         if (attempt.certificate() != null) {
             settings.add("ssl.key.pem=" + attempt.certificate().keyPem());
@@ -118,7 +123,9 @@ record Librdkafka(Kdc kdc) implements ClientLibrary {
     private static List<String> credentials(Attempt attempt) {
         return switch (attempt.login()) {
             case UNSIGNED_TOKEN ->
-                List.of("enable.sasl.oauthbearer.unsecure.jwt=true", "sasl.oauthbearer.config=principal=" + attempt.user());
+                List.of(
+                        "enable.sasl.oauthbearer.unsecure.jwt=true",
+                        "sasl.oauthbearer.config=principal=" + attempt.user());
             // Without kinit, MIT's library gets a ticket with the client keytab by itself.
             case KERBEROS ->
                 List.of("sasl.kerberos.service.name=" + attempt.secret(), "sasl.kerberos.min.time.before.relogin=0");

@@ -39,11 +39,16 @@ class NodeLoginsIT {
         try (var kdc = new Kdc(folder.resolve("kdc"));
                 var provider = new OAuthProvider()) {
             var settings = new HashMap<>(Map.of(
-                    "sasl.mechanism.inter.broker.protocol", ofBrokers,
-                    "sasl.mechanism.controller.protocol", ofControllers,
-                    "sasl.kerberos.service.name", "kafka",
-                    "sasl.oauthbearer.token.endpoint.url", provider.tokenUrl(),
-                    "min.insync.replicas", "2"));
+                    "sasl.mechanism.inter.broker.protocol",
+                    ofBrokers,
+                    "sasl.mechanism.controller.protocol",
+                    ofControllers,
+                    "sasl.kerberos.service.name",
+                    "kafka",
+                    "sasl.oauthbearer.token.endpoint.url",
+                    provider.tokenUrl(),
+                    "min.insync.replicas",
+                    "2"));
             settings.putAll(listener("plaintext", ofBrokers, kdc, provider));
             settings.putAll(listener("controller", ofControllers, kdc, provider));
             var nodes = Extras.NONE
@@ -66,7 +71,8 @@ class NodeLoginsIT {
             own.put("sasl.login.callback.handler.class", OAuthProvider.CLASSES + "OAuthBearerLoginCallbackHandler");
             own.put(
                     "sasl.jaas.config",
-                    Jaas.OAUTH_MODULE + " required clientId=kafka clientSecret=secret scope=" + OAuthProvider.AUDIENCE + ";");
+                    Jaas.OAUTH_MODULE + " required clientId=kafka clientSecret=secret scope=" + OAuthProvider.AUDIENCE
+                            + ";");
         }
         var prefix = "listener.name." + name + ".";
         var all = new HashMap<>(TestAuthority.prefixed(prefix + mechanism.toLowerCase(Locale.ROOT) + ".", own));

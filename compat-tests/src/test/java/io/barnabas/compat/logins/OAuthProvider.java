@@ -30,10 +30,14 @@ final class OAuthProvider implements AutoCloseable {
     /** The keys with which a listener checks tokens, without a prefix. */
     Map<String, String> verification() {
         return Map.of(
-                "sasl.server.callback.handler.class", CLASSES + "OAuthBearerValidatorCallbackHandler",
-                "sasl.oauthbearer.jwks.endpoint.url", server.jwksUrl(ISSUER).toString(),
-                "sasl.oauthbearer.expected.issuer", server.issuerUrl(ISSUER).toString(),
-                "sasl.oauthbearer.expected.audience", AUDIENCE);
+                "sasl.server.callback.handler.class",
+                CLASSES + "OAuthBearerValidatorCallbackHandler",
+                "sasl.oauthbearer.jwks.endpoint.url",
+                server.jwksUrl(ISSUER).toString(),
+                "sasl.oauthbearer.expected.issuer",
+                server.issuerUrl(ISSUER).toString(),
+                "sasl.oauthbearer.expected.audience",
+                AUDIENCE);
     }
 
     String token() {
@@ -54,7 +58,8 @@ final class OAuthProvider implements AutoCloseable {
     }
 
     private String token(String issuer, String audience, long lifetimeSeconds) {
-        return server.issueToken(issuer, "alice", audience, Map.of(), lifetimeSeconds).serialize();
+        return server.issueToken(issuer, "alice", audience, Map.of(), lifetimeSeconds)
+                .serialize();
     }
 
     @Override

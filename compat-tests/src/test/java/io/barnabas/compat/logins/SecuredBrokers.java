@@ -86,7 +86,8 @@ final class SecuredBrokers implements AutoCloseable {
                 "listener.name.short.connections.max.reauth.ms", "2000",
                 "listener.name.unsigned.sasl.enabled.mechanisms", "OAUTHBEARER",
                 "listener.name.unsigned.oauthbearer.sasl.jaas.config", Jaas.OAUTH_MODULE + " required;"));
-        settings.putAll(prefixed("listener.name.expired.", authority.expired("CN=broker").keys(Format.PKCS12)));
+        settings.putAll(prefixed(
+                "listener.name.expired.", authority.expired("CN=broker").keys(Format.PKCS12)));
         for (var prefix : List.of("listener.name.login.", "listener.name.short.")) {
             settings.putAll(prefixed(prefix + "oauthbearer.", provider.verification()));
             settings.putAll(prefixed(
@@ -115,9 +116,13 @@ final class SecuredBrokers implements AutoCloseable {
             var alice = new HashMap<String, Object>(authority.client("CN=alice").settings(Format.PKCS12));
             alice.putAll(Map.of("bootstrap.servers", broker.bootstrapServers("MUTUAL"), "security.protocol", "SSL"));
             try (var admin = Admin.create(alice)) {
-                tokens.put(broker, admin.createDelegationToken().delegationToken().get());
+                tokens.put(
+                        broker, admin.createDelegationToken().delegationToken().get());
                 // A broker applies changes in their order, so it then knows the others too.
-                Wait.until(() -> !admin.describeDelegationToken().delegationTokens().get().isEmpty());
+                Wait.until(() -> !admin.describeDelegationToken()
+                        .delegationTokens()
+                        .get()
+                        .isEmpty());
             }
         }
     }

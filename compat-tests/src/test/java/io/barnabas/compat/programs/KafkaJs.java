@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import io.barnabas.compat.cluster.FolderLock;
+
 /**
  * kafkajs, a client in JavaScript. It needs node. npm installs the package in {@code target/kafkajs} at the first run.
  */
@@ -23,8 +25,7 @@ public final class KafkaJs {
 
     /** Installs the package if necessary. If this is not possible, returns the reason. */
     public static Optional<String> missing() throws InterruptedException {
-        try {
-            Files.createDirectories(HOME);
+        try (var unused = FolderLock.take(HOME)) {
             if (Files.exists(PACKAGE)) {
                 return Optional.empty();
             }

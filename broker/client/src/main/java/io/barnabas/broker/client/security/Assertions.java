@@ -35,7 +35,9 @@ final class Assertions {
     }
 
     static boolean areConfigured(SecuritySettings settings) {
-        return settings.text(READY).or(() -> settings.text(PREFIX + "claim.iss")).isPresent();
+        return settings.text(READY)
+                .or(() -> settings.text(PREFIX + "claim.iss"))
+                .isPresent();
     }
 
     String next() throws IOException {
@@ -92,11 +94,12 @@ final class Assertions {
 
     private String read(String key) throws IOException {
         var name = settings.nameOf(key);
-        var file = Path.of(settings.text(key).orElseThrow(() -> new SettingsException("An assertion needs " + name + ".")))
+        var file = Path.of(
+                        settings.text(key).orElseThrow(() -> new SettingsException("An assertion needs " + name + ".")))
                 .toAbsolutePath();
         if (!JvmLists.contains(ALLOWED_FILES, file.toString())) {
-            throw new SettingsException("The file in " + name + " is not allowed. Add " + file + " to -D" + ALLOWED_FILES
-                    + "=FILE,FILE in KAFKA_OPTS.");
+            throw new SettingsException("The file in " + name + " is not allowed. Add " + file + " to -D"
+                    + ALLOWED_FILES + "=FILE,FILE in KAFKA_OPTS.");
         }
         return OAuthUrl.read(file);
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 
@@ -109,7 +110,8 @@ public final class Jaas {
     private static JaasEntry choose(List<JaasEntry> entries, String mechanism, String place) {
         entries.forEach(entry -> check(entry.module(), place));
         var module = moduleOf(mechanism);
-        var own = entries.stream().filter(entry -> entry.module().equals(module)).toList();
+        var own =
+                entries.stream().filter(entry -> entry.module().equals(module)).toList();
         // In Kafka, PLAIN and SCRAM also log in with each other's name and password.
         var related = entries.stream()
                 .filter(entry -> PASSWORD_MODULES.contains(module) && PASSWORD_MODULES.contains(entry.module()))

@@ -15,11 +15,10 @@ public final class KafkaClasses {
      * @param known names below {@code org.apache.kafka.common.security}; the error recommends the first one
      */
     public static Optional<String> named(SecuritySettings settings, String key, String... known) {
-        return settings.text(key)
-                .map(name -> List.of(known).stream()
-                        .filter(suffix -> name.equals(PACKAGE + suffix))
-                        .findFirst()
-                        .orElseThrow(() -> new SettingsException(settings.nameOf(key) + " names the class " + name
-                                + ", which Barnabas cannot run. Use " + PACKAGE + known[0] + ".")));
+        return settings.text(key).map(name -> List.of(known).stream()
+                .filter(suffix -> name.equals(PACKAGE + suffix))
+                .findFirst()
+                .orElseThrow(() -> new SettingsException(settings.nameOf(key) + " names the class " + name
+                        + ", which Barnabas cannot run. Use " + PACKAGE + known[0] + ".")));
     }
 }

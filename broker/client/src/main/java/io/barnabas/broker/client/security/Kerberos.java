@@ -4,6 +4,7 @@ import java.io.File;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
 import java.util.Set;
+
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosPrincipal;
 import javax.security.auth.kerberos.KeyTab;
@@ -49,7 +50,8 @@ public final class Kerberos {
                 .or(() -> inJaas)
                 .orElseThrow(() -> new SettingsException("GSSAPI needs " + key + ", such as kafka."));
         if (!name.equals(inJaas.orElse(name))) {
-            throw new SettingsException(settings.nameOf(key) + " and the JAAS option serviceName differ. Set only one.");
+            throw new SettingsException(
+                    settings.nameOf(key) + " and the JAAS option serviceName differ. Set only one.");
         }
         return name;
     }
@@ -58,7 +60,9 @@ public final class Kerberos {
     public static void checkLoginClasses(SecuritySettings settings) {
         KafkaClasses.named(settings, "sasl.login.class", "kerberos.KerberosLogin");
         KafkaClasses.named(
-                settings, "sasl.login.callback.handler.class", "authenticator.AbstractLogin$DefaultLoginCallbackHandler");
+                settings,
+                "sasl.login.callback.handler.class",
+                "authenticator.AbstractLogin$DefaultLoginCallbackHandler");
     }
 
     /**
@@ -74,10 +78,12 @@ public final class Kerberos {
         try {
             principal = new KerberosPrincipal(name.get());
         } catch (IllegalArgumentException e) {
-            throw new SettingsException("The JAAS option principal must have the form NAME@REALM or NAME/HOST@REALM.", e);
+            throw new SettingsException(
+                    "The JAAS option principal must have the form NAME@REALM or NAME/HOST@REALM.", e);
         }
         var file = jaas.text("keyTab").map(path -> new File(path.replaceFirst("(?i)^(FILE|ANY|SRVTAB):", "")));
-        var keytab = file.map(path -> KeyTab.getInstance(principal, path)).orElseGet(() -> KeyTab.getInstance(principal));
+        var keytab =
+                file.map(path -> KeyTab.getInstance(principal, path)).orElseGet(() -> KeyTab.getInstance(principal));
         if (keytab.getKeys(principal).length == 0) {
             var place = file.map(path -> "The keytab " + path).orElse("The default keytab");
             throw new SettingsException(place + " cannot be read, or has no usable key of " + principal + ".");

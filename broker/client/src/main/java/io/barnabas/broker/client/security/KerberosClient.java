@@ -3,6 +3,7 @@ package io.barnabas.broker.client.security;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Map;
+
 import javax.security.auth.Subject;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
@@ -27,7 +28,8 @@ public final class KerberosClient implements ClientMechanism {
         KafkaClasses.named(own, "sasl.client.callback.handler.class", "kerberos.KerberosClientCallbackHandler");
         var service = Kerberos.serviceName(own, jaas);
         var backoff = Renewal.Backoff.of(own, "sasl.login");
-        return new KerberosClient(service, new Renewal<>("the Kerberos ticket", new KerberosTickets(own, jaas), backoff));
+        return new KerberosClient(
+                service, new Renewal<>("the Kerberos ticket", new KerberosTickets(own, jaas), backoff));
     }
 
     @Override

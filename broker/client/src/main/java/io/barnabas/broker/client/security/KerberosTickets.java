@@ -3,6 +3,7 @@ package io.barnabas.broker.client.security;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+
 import javax.security.auth.RefreshFailedException;
 import javax.security.auth.Subject;
 import javax.security.auth.kerberos.KerberosTicket;

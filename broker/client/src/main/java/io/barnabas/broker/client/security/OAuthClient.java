@@ -44,7 +44,8 @@ public final class OAuthClient implements ClientMechanism {
                 .map(UNSIGNED_HANDLER::equals)
                 .orElse(own.text(URL).isEmpty()
                         || !jaas.optionsAfter(UnsignedTokens.PREFIX).isEmpty());
-        var extensions = extensions(jaas.optionsAfter(isUnsigned ? UnsignedTokens.PREFIX + "Extension_" : "extension_"));
+        var extensions =
+                extensions(jaas.optionsAfter(isUnsigned ? UnsignedTokens.PREFIX + "Extension_" : "extension_"));
         return new OAuthClient(isUnsigned ? new UnsignedTokens(jaas) : provider(own, jaas), extensions);
     }
 

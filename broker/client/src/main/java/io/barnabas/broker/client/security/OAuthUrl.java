@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
 import java.util.Map;
+
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -58,11 +59,12 @@ public final class OAuthUrl {
                 + " file:/PATH, with %20 for a blank.");
         try {
             var uri = new URI(text);
-            boolean isComplete = switch (String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT)) {
-                case "http", "https" -> uri.getRawAuthority() != null;
-                case "file" -> uri.getPath() != null;
-                default -> false;
-            };
+            boolean isComplete =
+                    switch (String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT)) {
+                        case "http", "https" -> uri.getRawAuthority() != null;
+                        case "file" -> uri.getPath() != null;
+                        default -> false;
+                    };
             if (isComplete) {
                 return uri;
             }

@@ -66,7 +66,8 @@ final class TokenEndpoint implements TokenSource {
     /** Kafka encodes nothing here unless it is told to, and people's secrets and scopes are written to fit that. */
     private Request withSecret(String id, String secret, Optional<String> scope, boolean encodes) {
         var credentials = encodes ? encode(id) + ":" + encode(secret) : id + ":" + secret;
-        var headers = Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
+        var headers =
+                Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
         var form = CLIENT_CREDENTIALS
                 + scope.map(text -> "&scope=" + (encodes ? encode(text) : text)).orElse("");
         return () -> url.call(headers, form);

@@ -40,7 +40,9 @@ final class UnsignedTokens implements TokenSource {
 
     /** The first character separates the entries. */
     private static List<String> list(String text) {
-        return text.length() < 2 ? List.of() : List.of(text.substring(1).split(Pattern.quote(text.substring(0, 1)), -1));
+        return text.length() < 2
+                ? List.of()
+                : List.of(text.substring(1).split(Pattern.quote(text.substring(0, 1)), -1));
     }
 
     @Override

@@ -38,8 +38,21 @@ class JaasTest {
     @Test
     void inlineSettingsMeanWhatTheyMeanInKafka() {
         var pieces = List.of(
-                " a=\"hunter\"", " user_b.c-d='hunter x'", " e=hunter", " f = \"\"", " \"g@h\"=\"hunter\\\"\\n\\101\"",
-                " i=\"hunter;ü\"", "/* hunter */", "\n", "\t", "// hunter\n", " j=7", "hunter", "\"", "=", ";");
+                " a=\"hunter\"",
+                " user_b.c-d='hunter x'",
+                " e=hunter",
+                " f = \"\"",
+                " \"g@h\"=\"hunter\\\"\\n\\101\"",
+                " i=\"hunter;ü\"",
+                "/* hunter */",
+                "\n",
+                "\t",
+                "// hunter\n",
+                " j=7",
+                "hunter",
+                "\"",
+                "=",
+                ";");
         var random = new Random(1);
         int accepted = 0;
         for (int i = 0; i < 2000; i++) {
@@ -106,7 +119,9 @@ class JaasTest {
         assertEquals(
                 Map.of("common", System.getProperty("java.version")),
                 ofServer(settings, "OTHER", "PLAIN").optionsAfter("user_"));
-        assertEquals(Optional.of("scram"), ofServer(settings, "OTHER", "SCRAM-SHA-256").option("username"));
+        assertEquals(
+                Optional.of("scram"),
+                ofServer(settings, "OTHER", "SCRAM-SHA-256").option("username"));
         assertThrows(SettingsException.class, () -> ofServer(settings, "OTHER", "GSSAPI"));
     }
 
@@ -123,7 +138,8 @@ class JaasTest {
         useFile("KafkaClient {\n%1$s required\npassword=\"a\" \"b\" hunter;\n};");
         var error = assertThrows(SettingsException.class, () -> Jaas.ofClient(SecuritySettings.of(Map.of())));
         assertEquals(
-                "The JAAS file " + folder.resolve("jaas.conf") + " has an error in or before line 3.", error.getMessage());
+                "The JAAS file " + folder.resolve("jaas.conf") + " has an error in or before line 3.",
+                error.getMessage());
         assertNull(error.getCause());
     }
 

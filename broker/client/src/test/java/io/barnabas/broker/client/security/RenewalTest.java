@@ -51,7 +51,8 @@ class RenewalTest {
 
             isAway.set(true);
             for (int i = 0; i < 5; i++) {
-                assertEquals("away", assertThrows(IOException.class, renewal::get).getMessage());
+                assertEquals(
+                        "away", assertThrows(IOException.class, renewal::get).getMessage());
             }
             assertEquals(3, calls.get());
         }

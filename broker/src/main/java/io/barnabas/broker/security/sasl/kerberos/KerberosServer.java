@@ -3,6 +3,7 @@ package io.barnabas.broker.security.sasl.kerberos;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.regex.Pattern;
+
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;

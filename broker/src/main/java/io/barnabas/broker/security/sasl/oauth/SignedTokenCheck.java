@@ -120,7 +120,8 @@ final class SignedTokenCheck implements TokenCheck {
     }
 
     private Verdict verdictOn(JwtClaims claims) throws MalformedClaimException {
-        if (!(claims.getClaimValue(subjectClaim) instanceof String subject) || subject.trim().isEmpty()) {
+        if (!(claims.getClaimValue(subjectClaim) instanceof String subject)
+                || subject.trim().isEmpty()) {
             return Rejected.invalid("the token has no name in the claim " + subjectClaim);
         }
         if (!isWellFormed(claims.getClaimValue(scopeClaim))) {

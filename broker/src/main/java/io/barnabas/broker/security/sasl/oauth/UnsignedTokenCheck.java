@@ -26,7 +26,8 @@ final class UnsignedTokenCheck implements TokenCheck {
                 .map(text -> List.of(text.split(" +", -1)))
                 .orElse(List.of());
         if (!requiredScope.stream().allMatch(scope -> scope.matches("[!-~&&[^\"\\\\]]+"))) {
-            throw new SettingsException("The JAAS option " + PREFIX + "RequiredScope has a character that no scope has.");
+            throw new SettingsException(
+                    "The JAAS option " + PREFIX + "RequiredScope has a character that no scope has.");
         }
         var skew = jaas.text(PREFIX + "AllowableClockSkewMs").orElse("0");
         if (!skew.matches("\\d{1,10}")) {
@@ -39,7 +40,9 @@ final class UnsignedTokenCheck implements TokenCheck {
     public Verdict check(String token, long nowMs) {
         var parts = token.split("\\.", 4);
         try {
-            if (parts.length != 3 || !parts[2].isEmpty() || !"none".equals(object(parts[0]).get("alg"))) {
+            if (parts.length != 3
+                    || !parts[2].isEmpty()
+                    || !"none".equals(object(parts[0]).get("alg"))) {
                 return Rejected.invalid("the token is no unsigned JWT, and the listener has no " + SigningKeys.URL);
             }
             return verdictOn(object(parts[1]), nowMs);

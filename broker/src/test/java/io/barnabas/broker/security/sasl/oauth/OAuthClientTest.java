@@ -59,7 +59,8 @@ class OAuthClientTest {
 
     @Test
     void oneTokenServesAllLoginsWithTheOldOptions() throws IOException {
-        try (var client = client(Map.of("clientId", "app", "clientSecret", "s:+t", "scope", "a", "extension_pool", "p 1"))) {
+        try (var client =
+                client(Map.of("clientId", "app", "clientSecret", "s:+t", "scope", "a", "extension_pool", "p 1"))) {
             assertEquals(List.of(), provider.requests);
             assertEquals("first", sent(client).tokenValue());
             assertEquals(Map.of("pool", "p 1"), sent(client).extensions().map());
@@ -138,10 +139,14 @@ class OAuthClientTest {
         var template = Files.writeString(folder.resolve("template"), "{\"payload\": {\"sub\": \"app\"}}");
         var ready = Files.writeString(folder.resolve("ready"), "a.b.c\n");
         settings.putAll(Map.of(
-                PREFIX + "assertion.algorithm", "ES256",
-                PREFIX + "assertion.claim.iss", "me",
-                PREFIX + "assertion.template.file", template.toString(),
-                PREFIX + "assertion.private.key.file", pem.toString()));
+                PREFIX + "assertion.algorithm",
+                "ES256",
+                PREFIX + "assertion.claim.iss",
+                "me",
+                PREFIX + "assertion.template.file",
+                template.toString(),
+                PREFIX + "assertion.private.key.file",
+                pem.toString()));
         assertThrows(SettingsException.class, () -> client(Map.of()));
         System.setProperty(ALLOWED_FILES, pem + "," + template + "," + ready);
 
@@ -150,13 +155,17 @@ class OAuthClientTest {
                 .setVerificationKey(key.getPublicKey())
                 .setExpectedIssuer("me")
                 .setRequireExpirationTime();
-        assertEquals("app", verifier.build().processToClaims(form.get("client_assertion")).getSubject());
+        assertEquals(
+                "app",
+                verifier.build().processToClaims(form.get("client_assertion")).getSubject());
         assertEquals("client_credentials", form.get("grant_type"));
 
-        settings.put(PREFIX + "jwt.retriever.class", "org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever");
+        settings.put(
+                PREFIX + "jwt.retriever.class", "org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever");
         settings.put(PREFIX + "assertion.file", ready.toString());
         assertEquals(
-                Map.of("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer", "assertion", "a.b.c"), formOfLogin());
+                Map.of("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer", "assertion", "a.b.c"),
+                formOfLogin());
     }
 
     private Map<String, String> formOfLogin() throws IOException {
@@ -207,7 +216,8 @@ class OAuthClientTest {
     }
 
     private void assertRefused(String words, Map<String, String> options) {
-        var message = assertThrows(SettingsException.class, () -> client(options)).getMessage();
+        var message =
+                assertThrows(SettingsException.class, () -> client(options)).getMessage();
         assertTrue(message.contains(words) && !message.contains("hunter"), message);
     }
 

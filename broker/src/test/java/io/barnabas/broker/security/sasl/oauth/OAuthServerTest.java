@@ -167,7 +167,8 @@ class OAuthServerTest {
                     assertEquals(ALICE, success.principal().text());
                 }
             }
-            for (var text : List.of("", "|", "n,,||", "n,a=" + "a".repeat(100_000), "n,,|" + "a=b|".repeat(30_000) + "|")) {
+            for (var text :
+                    List.of("", "|", "n,,||", "n,a=" + "a".repeat(100_000), "n,,|" + "a=b|".repeat(30_000) + "|")) {
                 assertInstanceOf(Refusal.class, server.begin().accept(bytes(text)));
             }
             assertInstanceOf(Refusal.class, server.begin().accept(message("a".repeat(FirstMessage.MAX_BYTES))));
@@ -201,7 +202,8 @@ class OAuthServerTest {
 
         settings.put(HANDLER, "io.strimzi.kafka.oauth.server.JaasServerOauthValidatorCallbackHandler");
         assertRefusesToStart(HANDLER + " names the class io.strimzi");
-        settings.put(HANDLER, "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler");
+        settings.put(
+                HANDLER, "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler");
         settings.remove(SigningKeys.URL);
         assertRefusesToStart("needs " + SigningKeys.URL);
         settings.put(PREFIX + "jwt.validator.class", "org.apache.kafka.common.security.oauthbearer.ClientJwtValidator");
@@ -217,7 +219,8 @@ class OAuthServerTest {
         try (var server = server("127.0.0.1")) {
             var claims = Provider.claims();
             assertEquals(
-                    "{\"status\":\"insufficient_scope\", \"scope\":\"[a, b]\"}", outcome(server, unsigned(claims.toJson())));
+                    "{\"status\":\"insufficient_scope\", \"scope\":\"[a, b]\"}",
+                    outcome(server, unsigned(claims.toJson())));
             claims.setClaim("scope", List.of("b", "a"));
             assertEquals(ALICE, outcome(server, unsigned(claims.toJson())));
             claims.setClaim("exp", 1);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+
 import javax.net.ssl.SSLContext;
 
 import com.sun.net.httpserver.HttpExchange;
