@@ -110,7 +110,7 @@ final class SimulatedNode {
                 process::newId);
         watchBrokers(config, new SimulatedLifelines(process.network(), process));
         var feed = new MetadataFeed(
-                metadata, () -> lead, CLUSTER_ID, () -> controllers(config), process.timer(), process::soon);
+                metadata, () -> lead, CLUSTER_ID, listener -> controllers(config), process.timer(), process::soon);
         var handlers = InProcessController.handlers(
                 config, identity, controller, metadata, member, events, new MetadataFeedHandler(feed::ask));
         process.serveController(handlers);

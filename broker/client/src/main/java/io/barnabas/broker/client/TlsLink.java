@@ -18,7 +18,6 @@ final class TlsLink implements Transport {
     private static final int RECORDS = 4;
 
     private final Link link;
-    private final String host;
     private final SSLEngine engine;
     // Each buffer has its content between position and limit.
     private final ByteBuffer received;
@@ -31,9 +30,8 @@ final class TlsLink implements Transport {
     /** Why no more bytes will come. The ones before that may contain an alert, which says more. */
     private IOException end;
 
-    private TlsLink(Link link, String host, SSLEngine engine) {
+    private TlsLink(Link link, SSLEngine engine) {
         this.link = link;
-        this.host = host;
         this.engine = engine;
         int bytes = RECORDS * engine.getSession().getPacketBufferSize();
         received = ByteBuffer.allocate(bytes).flip();
@@ -42,7 +40,7 @@ final class TlsLink implements Transport {
     }
 
     static Transport over(Link link, HostPort address, ClientSecurity security) {
-        return new TlsLink(link, address.host(), security.newEngine(address.host(), address.port()));
+        return new TlsLink(link, security.newEngine(address.host(), address.port()));
     }
 
     @Override
@@ -170,7 +168,7 @@ final class TlsLink implements Transport {
     }
 
     private IOException explained(SSLException failure) {
-        var refusal = TlsFailures.refusalIn(failure, host);
+        var refusal = TlsFailures.refusalIn(failure, engine.getPeerHost());
         return refusal.isPresent() ? refusal.orElseThrow() : new IOException("TLS failed: " + failure.getMessage());
     }
 

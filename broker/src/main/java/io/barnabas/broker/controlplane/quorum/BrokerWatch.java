@@ -1,5 +1,7 @@
 package io.barnabas.broker.controlplane.quorum;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
@@ -11,6 +13,8 @@ import io.barnabas.metadata.controller.BrokerProcesses;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects when the process of an unfenced broker has ended. Every controller does this: if a broker ends together with
@@ -18,6 +22,8 @@ import io.barnabas.storage.runtime.Clock;
  * any thread may call the other methods.
  */
 public final class BrokerWatch implements BrokerProcesses, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerWatch.class);
+
     private final int nodeId;
     private final String listener;
     private final Lifelines lifelines;
@@ -26,6 +32,7 @@ public final class BrokerWatch implements BrokerProcesses, AutoCloseable {
     private final Clock clock;
     private final Runnable onEnd;
     private final Map<Integer, Watched> watched = new ConcurrentHashMap<>();
+    private boolean hasWarned;
 
     /** The process that registered with this broker epoch. */
     private record Watched(long brokerEpoch, ProcessWatch process) {}
@@ -64,12 +71,38 @@ public final class BrokerWatch implements BrokerProcesses, AutoCloseable {
                 known.process.close();
                 known = null;
             }
-            var address = isWanted ? addressOf(broker) : null;
-            if (known == null && address != null) {
-                var process = new ProcessWatch(
-                        id, address, lifelines, () -> mayBeAlive.test(id) || isCutOff(), timer, clock, onEnd);
-                watched.put(id, new Watched(broker.epoch(), process));
+            if (known == null && isWanted) {
+                watch(broker);
             }
+        }
+    }
+
+    /**
+     * A node that is only a controller may have no inter-broker listener in its configuration. Any listener shows
+     * whether the process is running, and one without security is the surest to let this node in.
+     */
+    private void watch(BrokerImage broker) {
+        int id = broker.id();
+        var endpoints = new ArrayList<>(broker.listeners().entrySet());
+        endpoints.sort(Comparator.comparingInt(endpoint ->
+                endpoint.getKey().equals(listener) ? -1 : endpoint.getValue().securityProtocol()));
+        for (var named : endpoints) {
+            var endpoint = named.getValue();
+            var way = lifelines.toBrokers(named.getKey(), endpoint.securityProtocol());
+            if (way.isPresent()) {
+                var address = new HostPort(endpoint.host(), endpoint.port());
+                var process = new ProcessWatch(
+                        id, address, way.orElseThrow(), () -> mayBeAlive.test(id) || isCutOff(), timer, clock, onEnd);
+                watched.put(id, new Watched(broker.epoch(), process));
+                return;
+            }
+        }
+        if (!hasWarned && !endpoints.isEmpty()) {
+            hasWarned = true;
+            LOG.warn(
+                    "This controller notices the end of broker {} only by its missing heartbeats, because all listeners"
+                            + " of the broker use TLS, and the controller listener does not",
+                    id);
         }
     }
 
@@ -78,16 +111,6 @@ public final class BrokerWatch implements BrokerProcesses, AutoCloseable {
         return watched.size() > 1
                 && watched.entrySet().stream()
                         .noneMatch(other -> other.getValue().process.isConnected() || mayBeAlive.test(other.getKey()));
-    }
-
-    private HostPort addressOf(BrokerImage broker) {
-        var endpoint = broker.listeners().get(listener);
-        if (endpoint == null) {
-            // A node that is only a controller may have no inter-broker listener in its configuration. Any listener
-            // shows whether the process is running.
-            endpoint = broker.listeners().values().stream().findFirst().orElse(null);
-        }
-        return endpoint == null ? null : new HostPort(endpoint.host(), endpoint.port());
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.barnabas.broker.controlplane.quorum;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,8 +50,25 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
         }
     }
 
-    /** Stores the addresses that another controller sent. */
-    void learn(SortedMap<Integer, HostPort> controllers) {
+    /**
+     * The addresses of these voters for one listener. The configuration has only those for this node's first controller
+     * listener, so for another one only registrations count.
+     */
+    public SortedMap<Integer, HostPort> ofVoters(QuorumMember self, Collection<Integer> voters, String listener) {
+        boolean isFirst = listener.equalsIgnoreCase(listenerName);
+        var known = isFirst ? self : new QuorumMember(self.kraftVersion(), self.directoryId(), new TreeMap<>());
+        var all = new TreeMap<Integer, HostPort>();
+        known.controllers(voters, metadata.get()).forEach((id, listeners) -> QuorumMember.named(listener, listeners)
+                .map(found -> new HostPort(found.host(), found.port()))
+                .or(() -> Optional.ofNullable(isFirst ? apply(id) : null))
+                .ifPresent(address -> all.put(id, address)));
+        return all;
+    }
+
+    /** Stores the addresses that another controller sent. It sends none if it knows none for this node's listener. */
+    void learn(SortedMap<Integer, HostPort> sent) {
+        var known = learned.isEmpty() ? configured.tailMap(0) : learned;
+        var controllers = sent.isEmpty() ? known : sent;
         if (!controllers.equals(learned)) {
             everLearned.putAll(controllers);
             learned = controllers;

@@ -62,7 +62,13 @@ public final class ControllerWatch implements AutoCloseable {
                         added -> new Other(
                                 address,
                                 new ProcessWatch(
-                                        id, address, lifelines, () -> mayBeAlive.test(id), timer, clock, this::ended)));
+                                        id,
+                                        address,
+                                        lifelines::connect,
+                                        () -> mayBeAlive.test(id),
+                                        timer,
+                                        clock,
+                                        this::ended)));
             }
         });
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
@@ -35,7 +36,7 @@ public final class MetadataFeed {
     private final CommittedMetadata metadata;
     private final Supplier<Lead> lead;
     private final String clusterId;
-    private final Supplier<SortedMap<Integer, HostPort>> controllers;
+    private final Function<String, SortedMap<Integer, HostPort>> controllers;
     private final Timer timer;
     private final Executor encoder;
     private final Set<Poll> waiting = ConcurrentHashMap.newKeySet();
@@ -48,14 +49,14 @@ public final class MetadataFeed {
     /**
      * @param metadata the committed metadata of this controller
      * @param lead whose controller is active, as far as this one knows
-     * @param controllers the addresses of all controllers by node id
+     * @param controllers the addresses of all controllers by node id, for the name of a listener
      * @param encoder encodes snapshots, which can take a second
      */
     public MetadataFeed(
             CommittedMetadata metadata,
             Supplier<Lead> lead,
             String clusterId,
-            Supplier<SortedMap<Integer, HostPort>> controllers,
+            Function<String, SortedMap<Integer, HostPort>> controllers,
             Timer timer,
             Executor encoder) {
         this.metadata = metadata;
@@ -65,6 +66,17 @@ public final class MetadataFeed {
         this.timer = timer;
         this.encoder = encoder;
         metadata.listen(change -> waiting.forEach(Poll::endIfReady));
+    }
+
+    /** For controllers with one listener. */
+    public MetadataFeed(
+            CommittedMetadata metadata,
+            Supplier<Lead> lead,
+            String clusterId,
+            Supplier<SortedMap<Integer, HostPort>> controllers,
+            Timer timer,
+            Executor encoder) {
+        this(metadata, lead, clusterId, listener -> controllers.get(), timer, encoder);
     }
 
     /** Tells the nodes that ask here which controller is active now. */
@@ -79,6 +91,10 @@ public final class MetadataFeed {
                     .errorCode(ErrorCode.INCONSISTENT_CLUSTER_ID.code())
                     .clusterId(clusterId));
         }
+        return changes(request).thenApply(response -> withAddresses(response, context.listenerName()));
+    }
+
+    private CompletionStage<MetadataFeedResponse> changes(MetadataFeedRequest request) {
         var following = metadata.recent().after(request.lastIndex(), MAX_RESPONSE_BYTES);
         if (following.isEmpty() && !isOfOtherHistory(request, metadata.image().history())) {
             return CompletableFuture.supplyAsync(() -> pieces(request), encoder);
@@ -142,13 +158,16 @@ public final class MetadataFeed {
     private MetadataFeedResponse response() {
         var known = lead.get();
         var position = metadata.image().history().position();
-        var response = new MetadataFeedResponse()
+        return new MetadataFeedResponse()
                 .clusterId(clusterId)
                 .historyEra(position.era())
                 .historyIndex(position.index())
                 .leaderId(known.nodeId())
                 .leaderTerm(known.term());
-        controllers.get().forEach((id, address) -> response.controllers()
+    }
+
+    private MetadataFeedResponse withAddresses(MetadataFeedResponse response, String listener) {
+        controllers.apply(listener).forEach((id, address) -> response.controllers()
                 .add(new MetadataFeedResponse.Controller()
                         .nodeId(id)
                         .host(address.host())

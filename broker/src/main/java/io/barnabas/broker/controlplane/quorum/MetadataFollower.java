@@ -149,7 +149,9 @@ public final class MetadataFollower {
             LOG.debug("Fetching metadata from controller {} failed", controller, failure);
             switchController(controller);
         } else if (response.errorCode() != ErrorCode.NONE.code()) {
-            reportOtherCluster(controller, response);
+            if (response.errorCode() == ErrorCode.INCONSISTENT_CLUSTER_ID.code()) {
+                reportOtherCluster(controller, response);
+            }
             switchController(controller);
         } else if (isOfOtherHistory(response)) {
             leaveOtherHistory(controller, response);

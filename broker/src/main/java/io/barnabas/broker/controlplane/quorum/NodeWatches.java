@@ -29,7 +29,10 @@ public final class NodeWatches implements AutoCloseable {
         this.node = node;
         this.lifelines = lifelines;
         int id = config.nodeId();
-        var listener = self.configured().get(id).get(0);
+        var listener = QuorumMember.named(
+                        config.controllerListenerNames().get(0),
+                        self.configured().get(id))
+                .orElseThrow();
         own = new OwnAddressWatch(id, new HostPort(listener.host(), listener.port()), lifelines, timer, Clock.SYSTEM);
         brokers = new BrokerWatch(
                 id,

@@ -32,7 +32,7 @@ final class OwnAddressWatch implements AutoCloseable {
     /** Starts to watch, unless it has already started. A node that is alone need not call this. */
     synchronized void start() {
         if (watch == null && !isClosed) {
-            watch = new ProcessWatch(nodeId, address, lifelines, () -> true, timer, clock, () -> {});
+            watch = new ProcessWatch(nodeId, address, lifelines::connect, () -> true, timer, clock, () -> {});
         }
     }
 

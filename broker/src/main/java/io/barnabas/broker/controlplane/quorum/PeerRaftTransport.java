@@ -106,7 +106,9 @@ public final class PeerRaftTransport implements RaftTransport {
 
     /** Returns the reason why a response does not count; null if it does. */
     private String refusalIn(int other, RaftMessageResponse response) {
+        // A node that has not loaded its ACLs answers with an error only, and no position.
         var objection = response.errorCode() == ErrorCode.INCONSISTENT_CLUSTER_ID.code()
+                        || response.errorCode() == ErrorCode.UNKNOWN_SERVER_ERROR.code()
                 ? null
                 : histories.objection(other, new Position(response.historyEra(), response.historyIndex()));
         if (objection == null) {

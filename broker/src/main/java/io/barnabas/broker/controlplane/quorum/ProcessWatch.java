@@ -17,7 +17,7 @@ import io.barnabas.storage.runtime.Clock;
  * connections and refuses new ones within a fraction of a second. But so does a proxy that restarts. A process therefore
  * counts as ended only if its connection closes, the next ones are refused, and there is no sign of life all that time.
  * A process that hangs, or whose network has failed, does not count as ended; nor does a process to which this node
- * could never connect. Any thread.
+ * could never connect, or one whose port answers but fails the TLS handshake or the login. Any thread.
  */
 final class ProcessWatch implements AutoCloseable {
     static final long RETRY_MS = 1_000;
@@ -36,7 +36,7 @@ final class ProcessWatch implements AutoCloseable {
 
     private final int nodeId;
     private final HostPort address;
-    private final Lifelines lifelines;
+    private final Lifelines.Connector lifelines;
     private final BooleanSupplier mayBeAlive;
     private final Timer timer;
     private final Clock clock;
@@ -62,7 +62,7 @@ final class ProcessWatch implements AutoCloseable {
     ProcessWatch(
             int nodeId,
             HostPort address,
-            Lifelines lifelines,
+            Lifelines.Connector lifelines,
             BooleanSupplier mayBeAlive,
             Timer timer,
             Clock clock,

@@ -2,6 +2,7 @@ package io.barnabas.broker.controlplane.quorum;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -30,6 +31,13 @@ public record QuorumMember(short kraftVersion, Uuid directoryId, SortedMap<Integ
                                 .map(QuorumMember::listener)
                                 .toList()));
         return controllers;
+    }
+
+    /** Listeners differ in their security, so the address of one is of no use with the settings of another. */
+    static Optional<Listener> named(String name, List<Listener> listeners) {
+        return listeners.stream()
+                .filter(listener -> listener.name().equalsIgnoreCase(name))
+                .findFirst();
     }
 
     private static Listener listener(RegisterControllerRecord.ControllerEndpoint endpoint) {

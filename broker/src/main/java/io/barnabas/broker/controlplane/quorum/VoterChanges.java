@@ -4,9 +4,11 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode;
@@ -33,6 +35,7 @@ public final class VoterChanges {
     private final short kraftVersion;
     private final String listenerName;
     private final Supplier<SortedMap<Integer, HostPort>> addresses;
+    private final Function<String, SecurityProtocol> protocols;
     private final Timer timer;
 
     /** The error code and message of a refused request. */
@@ -42,6 +45,7 @@ public final class VoterChanges {
      * @param kraftVersion the level of {@code kraft.version} until a client raises it
      * @param listenerName the listener through which the controllers reach each other
      * @param addresses where they do
+     * @param protocols of listeners by name, because the requests have none; null for an unknown name
      */
     public VoterChanges(
             MetadataNode node,
@@ -51,6 +55,19 @@ public final class VoterChanges {
             String listenerName,
             Supplier<SortedMap<Integer, HostPort>> addresses,
             Timer timer) {
+        this(node, nodeId, clusterId, kraftVersion, listenerName, addresses, name -> null, timer);
+    }
+
+    public VoterChanges(
+            MetadataNode node,
+            int nodeId,
+            String clusterId,
+            short kraftVersion,
+            String listenerName,
+            Supplier<SortedMap<Integer, HostPort>> addresses,
+            Function<String, SecurityProtocol> protocols,
+            Timer timer) {
+        this.protocols = protocols;
         this.node = node;
         this.nodeId = nodeId;
         this.clusterId = clusterId;
@@ -265,7 +282,7 @@ public final class VoterChanges {
         return "Controller " + request.voterId();
     }
 
-    private static ControllerRegistrationRequest registration(AddRaftVoterRequest request) {
+    private ControllerRegistrationRequest registration(AddRaftVoterRequest request) {
         var registration = registration(request.voterId(), request.voterDirectoryId());
         request.listeners()
                 .forEach(listener ->
@@ -278,11 +295,13 @@ public final class VoterChanges {
         return new ControllerRegistrationRequest().controllerId(voterId).incarnationId(directoryId);
     }
 
-    private static ControllerRegistrationRequest.Listener address(String listener, String host, int port) {
+    private ControllerRegistrationRequest.Listener address(String listener, String host, int port) {
+        var protocol = protocols.apply(listener);
         return new ControllerRegistrationRequest.Listener()
                 .name(listener)
                 .host(host)
-                .port(port);
+                .port(port)
+                .securityProtocol((protocol == null ? SecurityProtocol.PLAINTEXT : protocol).id());
     }
 
     private static AddRaftVoterResponse response(Refusal refusal) {

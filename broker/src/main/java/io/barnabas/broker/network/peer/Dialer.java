@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.client.Handshake;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.network.IoThreads;
 import io.barnabas.broker.network.PeerSockets;
 import io.netty.bootstrap.Bootstrap;
@@ -36,13 +38,12 @@ final class Dialer {
     /** A node that starts accepts connections long before it answers, so the last address gets more time. */
     private static final int LAST_GREETING_MS = 10_000;
 
-    /** @param versions see {@link Greeting#versions} */
-    @SuppressWarnings("ArrayRecordComponent") // Nobody compares or changes the versions.
-    record Connected(Channel channel, short[] versions) {}
+    record Connected(Channel channel, Handshake handshake) {}
 
     /**
-     * Fails with a ConnectException if nobody listens at the addresses, otherwise with an IOException. The message is a
-     * sentence in which "it" is the other side.
+     * Fails with a ConnectException only if nobody listens at the addresses: a failed handshake or login shows that a
+     * process runs. Fails with a RefusalException, which is logged already, if the nodes do not accept each other, and
+     * otherwise with an IOException. The message is a sentence in which "it" is the other side.
      */
     final CompletableFuture<Connected> connected = new CompletableFuture<>();
 
@@ -58,6 +59,8 @@ final class Dialer {
     /** Whether a process may listen at one of the addresses that were tried. */
     private boolean mayListen;
 
+    private boolean asksForLogin;
+    private RefusalException refusal;
     private Greeting greeting;
 
     /** @param setUp adds the handlers that get the bytes after the greeting; called for each address */
@@ -74,6 +77,11 @@ final class Dialer {
         this.nodeId = nodeId;
         this.address = address;
         this.setUp = setUp;
+    }
+
+    /** See {@link Handshake#askForLogin}. Call this before {@link #start}. */
+    void askForLogin() {
+        asksForLogin = true;
     }
 
     /** @param last the address to try last; null if all are equal */
@@ -94,12 +102,10 @@ final class Dialer {
     private void tryNext() {
         var next = untried.poll();
         if (next == null || connected.isDone()) {
-            var why = String.join("; ", reasons);
-            connected.completeExceptionally(
-                    wasRefused && !mayListen ? new ConnectException(why) : new IOException(why));
+            giveUp();
             return;
         }
-        var first = new Greeting(nodeId, settings);
+        var first = Greeting.of(nodeId, address, settings, asksForLogin);
         greeting = first;
         new Bootstrap()
                 .group(loop)
@@ -110,6 +116,9 @@ final class Dialer {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
+                        if (settings.security().protocol().usesTls()) {
+                            channel.pipeline().addLast(settings.security().newTlsHandler(channel.alloc(), address));
+                        }
                         channel.pipeline().addLast(first);
                         setUp.accept(channel);
                     }
@@ -123,6 +132,17 @@ final class Dialer {
                         notConnected(done.cause());
                     }
                 }));
+    }
+
+    private void giveUp() {
+        if (refusal != null && !connected.isDone()) {
+            settings.security().refusals().ofConnection(address, refusal);
+            connected.completeExceptionally(refusal);
+        } else {
+            var why = String.join("; ", reasons);
+            connected.completeExceptionally(
+                    wasRefused && !mayListen ? new ConnectException(why) : new IOException(why));
+        }
     }
 
     private void notConnected(Throwable failure) {
@@ -143,15 +163,16 @@ final class Dialer {
         mayListen = true;
         int timeoutMs = untried.isEmpty() ? LAST_GREETING_MS : CONNECT_TIMEOUT_MS;
         var late = loop.schedule(
-                () -> first.fail("it did not answer ApiVersions within " + timeoutMs + " ms"),
+                () -> first.fail(first.whatIsMissing() + " within " + timeoutMs + " ms"),
                 timeoutMs,
                 TimeUnit.MILLISECONDS);
-        first.versions.whenComplete((versions, failure) -> {
+        first.ready.whenComplete((handshake, failure) -> {
             late.cancel(false);
             if (failure != null) {
                 reasons.add(failure.getMessage());
+                refusal = failure instanceof RefusalException refused ? refused : refusal;
                 tryNext();
-            } else if (!connected.complete(new Connected(channel, versions))) {
+            } else if (!connected.complete(new Connected(channel, handshake))) {
                 channel.close();
             }
         });
@@ -160,6 +181,11 @@ final class Dialer {
     /** Whether an address has accepted the connection, but not answered yet. */
     boolean isGreeting() {
         return greeting != null && greeting.isUnderWay();
+    }
+
+    /** What the node has not done yet. */
+    String whatIsMissing() {
+        return greeting != null && greeting.isOpen() ? greeting.whatIsMissing() : "it did not accept a connection";
     }
 
     /** Gives up the address that does not answer, and tries the next one. */

@@ -2,9 +2,13 @@ package io.barnabas.broker.network.peer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 
+import io.barnabas.broker.client.Handshake;
+import io.barnabas.broker.client.Handshake.Step;
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.TlsFailures;
 import io.barnabas.broker.network.FrameEncoder;
 import io.barnabas.broker.network.PeerSockets;
 import io.barnabas.broker.peer.Peers;
@@ -22,83 +26,108 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * The first exchange on a connection to another node: ApiVersions, with the ids of the cluster and of the node that
- * should answer (KIP-1242). Any other node refuses it, for example one that has taken over the address. This is the
- * first handler of the connection, and it removes itself when the right node has answered. Used on the connection's
- * thread.
+ * Carries the {@link Handshake} of a connection to another node, or a later login. ApiVersions names the cluster and
+ * the node that should answer (KIP-1242). Any other node refuses it, for example one that has taken over the address,
+ * and gets no password. This is the first handler behind TLS, and it removes itself when the connection is ready. Used on
+ * the connection's thread.
  */
 final class Greeting extends ChannelInboundHandlerAdapter {
-    private static final int MAX_RESPONSE_BYTES = 1 << 20;
     private static final String WRONG_NODE = "another node answers at this address";
+    private static final int CORRELATION_ID = 0;
     private static final short DESCRIBE_CLUSTER_VERSION = 1;
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
 
-    /**
-     * The newest version that both nodes know, by API key; -1 if there is none. It fails with an IOException whose
-     * message is a sentence in which "it" is the other side.
-     */
-    final CompletableFuture<short[]> versions = new CompletableFuture<>();
+    /** Fails with an IOException whose message is a sentence in which "it" is the other side. */
+    final CompletableFuture<Handshake> ready = new CompletableFuture<>();
 
-    private final int nodeId;
+    private final HostPort address;
     private final PeerSettings settings;
+    private final Handshake handshake;
     private final ByteBuf received = Unpooled.buffer();
     private ChannelHandlerContext context;
-    private PeerCall call;
+    private Step step;
+    private long sentNanos;
+    private boolean awaitsResponse;
     private byte endpointType = CONTROLLERS;
 
-    /** @param nodeId the node that should answer; negative for a bootstrap server, which may be any node */
-    Greeting(int nodeId, PeerSettings settings) {
-        this.nodeId = nodeId;
+    private Greeting(HostPort address, PeerSettings settings, Handshake handshake, Step first) {
+        this.address = address;
         this.settings = settings;
+        this.handshake = handshake;
+        step = first;
+    }
+
+    /**
+     * For a new connection.
+     *
+     * @param nodeId the node that should answer; negative for a bootstrap server, which may be any node
+     * @param asksForLogin see {@link Handshake#askForLogin}
+     */
+    static Greeting of(int nodeId, HostPort address, PeerSettings settings, boolean asksForLogin) {
+        var request = new ApiVersionsRequest()
+                .clientSoftwareName(Peers.SOFTWARE_NAME)
+                .clientSoftwareVersion(settings.softwareVersion());
+        if (nodeId >= 0 && settings.clusterId() != null) {
+            request.clusterId(settings.clusterId()).nodeId(nodeId);
+        }
+        var mechanism = settings.security().login().map(PeerLogin::mechanism).orElse(null);
+        var handshake = new Handshake(request, ApiKey.API_VERSIONS.highestVersion(), address.host(), mechanism);
+        if (asksForLogin) {
+            handshake.askForLogin();
+        }
+        return new Greeting(address, settings, handshake, handshake.first());
+    }
+
+    /** For an open connection whose session will end. It must have no request under way. */
+    static Greeting again(Handshake handshake, HostPort address, PeerSettings settings) {
+        return new Greeting(address, settings, handshake, handshake.login());
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         this.context = context;
+        if (context.channel().isActive()) {
+            ask(step);
+        }
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         PeerSockets.detectSilence(context.channel());
-        askVersions(ApiKey.API_VERSIONS.highestVersion());
+        ask(step);
         context.fireChannelActive();
     }
 
-    private void askVersions(short version) {
-        var request = new ApiVersionsRequest()
-                .clientSoftwareName(Peers.SOFTWARE_NAME)
-                .clientSoftwareVersion(settings.softwareVersion());
-        if (version >= 5 && nodeId >= 0 && settings.clusterId() != null) {
-            request.clusterId(settings.clusterId()).nodeId(nodeId);
-        }
-        ask(request, version);
-    }
-
-    private void ask(ApiMessage request, short version) {
-        call = new PeerCall(request, 0, 0, null);
-        call.version = version;
+    private void ask(Step next) {
+        step = next;
+        sentNanos = context.executor().ticker().nanoTime();
+        awaitsResponse = true;
         FrameEncoder.write(
-                context, FrameEncoder.request(call.api, version, call.correlationId, settings.clientId(), request));
+                context,
+                FrameEncoder.request(step.api(), step.version(), CORRELATION_ID, settings.clientId(), step.request()));
         context.flush();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         var bytes = (ByteBuf) message;
-        if (!versions.isDone()) {
+        if (!ready.isDone()) {
             received.writeBytes(bytes);
         }
         bytes.release();
-        if (versions.isDone() || received.readableBytes() < Integer.BYTES) {
+        if (ready.isDone() || (awaitsResponse && received.readableBytes() < Integer.BYTES)) {
             return;
         }
-        int sizeBytes = received.getInt(0);
-        if (sizeBytes < 0 || sizeBytes > MAX_RESPONSE_BYTES || received.readableBytes() > Integer.BYTES + sizeBytes) {
-            fail("it does not answer like a node without TLS");
+        int sizeBytes = awaitsResponse ? received.getInt(0) : -1;
+        if (sizeBytes < 0
+                || sizeBytes > Handshake.MAX_RESPONSE_BYTES
+                || received.readableBytes() > Integer.BYTES + sizeBytes) {
+            fail("it does not answer like a node with " + settings.security().protocol());
         } else if (received.readableBytes() == Integer.BYTES + sizeBytes) {
             var response = new byte[sizeBytes];
             received.getBytes(Integer.BYTES, response).clear();
+            awaitsResponse = false;
             answered(ByteBuffer.wrap(response));
         }
     }
@@ -106,41 +135,78 @@ final class Greeting extends ChannelInboundHandlerAdapter {
     private void answered(ByteBuffer bytes) {
         ApiMessage response;
         try {
-            response = call.decode(bytes);
+            response = step.read(bytes, CORRELATION_ID);
         } catch (MalformedMessageException e) {
-            fail(call.whyMalformed(e));
+            fail(PeerCall.whyMalformed(step.api(), step.version(), e));
             return;
         }
-        if (response instanceof ApiVersionsResponse offered) {
-            negotiate(offered);
+        if (response instanceof DescribeClusterResponse cluster) {
+            explainWrongNode(cluster);
+        } else if (response instanceof ApiVersionsResponse versions
+                && versions.errorCode() == ErrorCode.REBOOTSTRAP_REQUIRED.code()) {
+            askCluster();
+        } else if (handshake.mayBlock(response)) {
+            onLoginThread(response);
         } else {
-            explainWrongNode((DescribeClusterResponse) response);
+            after(response).run();
         }
     }
 
-    /** An older node responds in v0, with the versions of ApiVersions that it supports (KIP-511). */
-    private void negotiate(ApiVersionsResponse response) {
-        var error = ErrorCode.of(response.errorCode());
-        if (error == ErrorCode.UNSUPPORTED_VERSION && call.version > 0) {
-            short known = response.apiKeys().stream()
-                    .filter(api -> api.apiKey() == ApiKey.API_VERSIONS.id())
-                    .map(api -> api.maxVersion())
-                    .findFirst()
-                    .orElse((short) 0);
-            askVersions((short) Math.max(0, Math.min(known, call.version - 1)));
-        } else if (error == ErrorCode.REBOOTSTRAP_REQUIRED) {
-            askCluster();
-        } else if (error != ErrorCode.NONE) {
-            fail("it answered ApiVersions with " + error);
+    private void onLoginThread(ApiMessage response) {
+        try {
+            settings.security().login().orElseThrow().thread().execute(() -> {
+                if (!ready.isDone()) {
+                    onOwnThread(after(response));
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            fail("this node is shutting down");
+        }
+    }
+
+    private void onOwnThread(Runnable task) {
+        try {
+            context.executor().execute(task);
+        } catch (RejectedExecutionException e) {
+            ready.completeExceptionally(new IOException("this node is shutting down", e));
+        }
+    }
+
+    /** Any thread. Passes a response to the handshake, and returns what the connection's thread must do then. */
+    private Runnable after(ApiMessage response) {
+        try {
+            var next = handshake.after(response, sentNanos);
+            return () -> proceed(next);
+        } catch (IOException e) {
+            return () -> fail(e);
+        } catch (RuntimeException e) {
+            return () ->
+                    fail(new IOException("the login failed with " + e.getClass().getName(), e));
+        }
+    }
+
+    private void proceed(Step next) {
+        if (ready.isDone()) {
+            return;
+        }
+        if (next != null) {
+            ask(next);
         } else {
             context.pipeline().remove(this);
-            versions.complete(common(response));
+            ready.complete(handshake);
         }
     }
 
-    /** A node of another cluster is a mistake of the user, who needs its cluster id to find it. */
+    /**
+     * A node of another cluster is a mistake of the user, who needs its cluster id to find it. With SASL, only a login
+     * would get that answer.
+     */
     private void askCluster() {
-        ask(new DescribeClusterRequest().endpointType(endpointType), DESCRIBE_CLUSTER_VERSION);
+        if (settings.security().protocol().usesSasl()) {
+            fail(WRONG_NODE);
+        } else {
+            ask(new Step(new DescribeClusterRequest().endpointType(endpointType), DESCRIBE_CLUSTER_VERSION));
+        }
     }
 
     private void explainWrongNode(DescribeClusterResponse response) {
@@ -156,42 +222,60 @@ final class Greeting extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static short[] common(ApiVersionsResponse response) {
-        var apis = ApiKey.values();
-        var common = new short[apis[apis.length - 1].id() + 1];
-        Arrays.fill(common, (short) -1);
-        for (var offered : response.apiKeys()) {
-            ApiKey.of(offered.apiKey()).ifPresent(api -> {
-                int newest = Math.min(api.highestVersion(), offered.maxVersion());
-                if (newest >= Math.max(api.lowestVersion(), offered.minVersion())) {
-                    common[api.id()] = (short) newest;
-                }
-            });
-        }
-        return common;
-    }
-
-    /** Whether the connection is open, and the node has not answered yet. */
+    /** Whether the connection is open, and the right node has not answered yet. */
     boolean isUnderWay() {
-        return call != null && !versions.isDone();
+        return isOpen() && !logsIn();
     }
 
-    /** Closes the connection, unless the right node has answered. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the close.
+    /** Whether the connection is open, and not ready yet. */
+    boolean isOpen() {
+        return context != null && context.channel().isActive() && !ready.isDone();
+    }
+
+    private boolean logsIn() {
+        return step.api() == ApiKey.SASL_HANDSHAKE || step.api() == ApiKey.SASL_AUTHENTICATE;
+    }
+
+    /** What the other side has not done yet. */
+    String whatIsMissing() {
+        return logsIn() ? "the login did not end" : "it did not answer ApiVersions";
+    }
+
+    /** Closes the connection, unless it is ready. */
     void fail(String why) {
-        if (versions.completeExceptionally(new IOException(why)) && context != null) {
+        fail(new IOException(why));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the close.
+    private void fail(IOException why) {
+        if (ready.completeExceptionally(why) && context != null) {
             context.close();
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        fail("the connection broke: " + cause.getMessage());
+        if (settings.security().protocol().usesTls()) {
+            TlsFailures.refusalIn(cause, address.host()).ifPresent(this::fail);
+        }
+        if (cause.getMessage() == null) {
+            closed();
+        } else {
+            fail("the connection broke: " + cause.getMessage());
+        }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail("it closed the connection");
+        closed();
         context.fireChannelInactive();
+    }
+
+    private void closed() {
+        fail(
+                step.api() == ApiKey.API_VERSIONS
+                        ? "it closed the connection at once (this node uses "
+                                + settings.security().protocol() + ")"
+                        : "it closed the connection");
     }
 }

@@ -1,11 +1,16 @@
 package io.barnabas.broker.network.peer;
 
 import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.network.IoThreads;
 import io.barnabas.broker.peer.Lifelines;
 import io.netty.channel.Channel;
@@ -19,18 +24,47 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 public final class LifelineConnections implements Lifelines {
     private final IoThreads threads;
     private final PeerSettings settings;
+    private final PeerSecurity toBrokers;
+    private final Map<SecurityProtocol, Optional<PeerSecurity>> asGuest = new ConcurrentHashMap<>();
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
-    /** @param threads closed by the caller, after this object */
+    /** For a node that has no credentials for the listeners of brokers. */
     public LifelineConnections(IoThreads threads, PeerSettings settings) {
+        this(threads, settings, PeerSecurity.NONE);
+    }
+
+    /**
+     * Opens no connection yet.
+     *
+     * @param threads closed by the caller, after this object
+     * @param settings for the controller listener
+     * @param toBrokers for the inter-broker listener
+     */
+    public LifelineConnections(IoThreads threads, PeerSettings settings, PeerSecurity toBrokers) {
         this.threads = threads;
         this.settings = settings;
+        this.toBrokers = toBrokers;
     }
 
     @Override
     public CompletionStage<Lifeline> connect(int nodeId, HostPort address) {
+        return connect(nodeId, address, settings);
+    }
+
+    @Override
+    public Optional<Connector> toBrokers(String listener, short securityProtocol) {
+        return Stream.of(SecurityProtocol.values())
+                .filter(protocol -> protocol.id() == securityProtocol)
+                .findFirst()
+                .flatMap(protocol -> toBrokers.isFor(listener, protocol)
+                        ? Optional.of(toBrokers)
+                        : asGuest.computeIfAbsent(protocol, settings.security()::asGuestOf))
+                .map(security -> (nodeId, address) -> connect(nodeId, address, settings.securedBy(security)));
+    }
+
+    private CompletionStage<Lifeline> connect(int nodeId, HostPort address, PeerSettings chosen) {
         var loop = threads.group().next();
-        var dialer = new Dialer(threads, loop, settings, nodeId, address, this::setUp);
+        var dialer = new Dialer(threads, loop, chosen, nodeId, address, this::setUp);
         try {
             loop.execute(() -> dialer.start(HostNames.SYSTEM, null));
         } catch (RejectedExecutionException e) {

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import io.barnabas.broker.network.RequestDecoder;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ForwardToControllerRequest;
 import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
@@ -48,13 +49,30 @@ final class PeerCall {
             throw new MalformedMessageException(
                     "it has the correlation id " + header.correlationId() + " instead of " + correlationId);
         }
-        boolean isUnknownVersion = api == ApiKey.API_VERSIONS
-                && bytes.limit() >= Integer.BYTES + Short.BYTES
-                && bytes.getShort(Integer.BYTES) == ErrorCode.UNSUPPORTED_VERSION.code();
-        return api.readResponse(reader, isUnknownVersion ? 0 : version);
+        return api.readResponse(reader, version);
     }
 
-    String whyMalformed(MalformedMessageException failure) {
+    /**
+     * Whether the response says that this node lacks CLUSTER_ACTION. A refused Fetch names the topics instead, and the
+     * refusal of a forwarded request may be meant for the client.
+     */
+    boolean refusesThisNode(ApiMessage response) {
+        if (request instanceof ForwardToControllerRequest forwarded && forwarded.principal() != null) {
+            return false;
+        }
+        var refusal =
+                api == ApiKey.FETCH ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+        boolean[] found = new boolean[1];
+        response.errorCodes(code -> found[0] |= code == refusal.code());
+        return found[0];
+    }
+
+    /** Whether this is a request of the controllers' own APIs, whose callers treat a refusing node as unreachable. */
+    boolean isForController() {
+        return api == ApiKey.RAFT_MESSAGE || api == ApiKey.METADATA_FEED || api == ApiKey.FORWARD_TO_CONTROLLER;
+    }
+
+    static String whyMalformed(ApiKey api, short version, MalformedMessageException failure) {
         return "its response to " + api.title() + " v" + version + " is malformed: " + failure.getMessage();
     }
 }

@@ -6,8 +6,10 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.Handshake;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Frame;
 import io.barnabas.broker.network.FrameDecoder;
@@ -26,6 +30,7 @@ import io.barnabas.broker.network.IdleCloser;
 import io.barnabas.broker.network.IoThreads;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.netty.channel.Channel;
@@ -38,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The connection to one node for one {@link Lane}. It is opened when a request needs it ({@link Dialer}).
  * If it breaks, the requests without a response fail, and those that were not sent yet wait for the next
- * connection. If no connection can be opened, they fail, too, and the next attempt waits a while.
+ * connection. If no connection can be opened, they fail, too, and the next attempt waits a while. Before a SASL
+ * session ends, requests wait until those under way are answered and the connection has logged in again.
  *
  * <p>One I/O thread uses all fields and runs all connections of this object.
  */
@@ -48,6 +54,8 @@ final class PeerConnection {
     private static final int MAX_REPORTED = 5;
     private static final long FIRST_BACKOFF_MS = 50;
     private static final long MAX_BACKOFF_MS = 1_000;
+    /** After so many connections that the node closed at their first request, the next one asks for the reason. */
+    private static final int SUSPICIOUS_CLOSES = 3;
 
     private final int nodeId;
     private final Lane lane;
@@ -74,6 +82,7 @@ final class PeerConnection {
     private int correlationId;
     private long sentBytes;
     private int failedAttempts;
+    private int unansweredLinks;
     /** The reasons why the node cannot be reached. Each is logged only once, until the node can be reached again. */
     private final Set<String> reported = new HashSet<>();
 
@@ -140,17 +149,21 @@ final class PeerConnection {
             connecting = true;
             long delayNanos = Math.max(0, nextAttemptNanos - nowNanos());
             loop.schedule(this::connect, delayNanos, TimeUnit.NANOSECONDS);
-        } else if (link.whyBroken == null) {
-            while (!waiting.isEmpty()
-                    && (sent.isEmpty() || sentBytes < settings.maxInFlightBytes())
-                    && link.context.channel().isWritable()) {
-                var call = waiting.poll();
-                short version = link.versions[call.api.id()];
-                if (version < 0) {
-                    fail(call, "it offers no version of this API that this node knows", false);
-                } else {
-                    write(call, version);
-                }
+        } else if (link.whyBroken == null && link.hasSession()) {
+            sendWaiting();
+        }
+    }
+
+    private void sendWaiting() {
+        while (!waiting.isEmpty()
+                && (sent.isEmpty() || sentBytes < settings.maxInFlightBytes())
+                && link.context.channel().isWritable()) {
+            var call = waiting.poll();
+            short version = link.versionOf(call.api);
+            if (version == Handshake.NO_VERSION) {
+                fail(call, "it offers no version of this API that this node knows", false);
+            } else {
+                write(call, version);
             }
         }
     }
@@ -187,17 +200,26 @@ final class PeerConnection {
             connecting = false;
             if (failure == null) {
                 begin(connected);
+            } else if (failure instanceof RefusalException) {
+                backOff();
+                failAll(waiting, failure.getMessage(), false);
             } else {
                 unreachable(failure.getMessage());
             }
         });
+        if (unansweredLinks >= SUSPICIOUS_CLOSES) {
+            dialer.askForLogin();
+        }
         dialer.start(names, shunned);
     }
 
     private void setUp(Channel channel) {
         var next = new Link();
         var frames = new FrameDecoder(settings.maxResponseBytes(), limits.peerMemory(), () -> true, next);
-        channel.config().setRecvByteBufAllocator(new FrameReads(frames));
+        if (!settings.security().protocol().usesTls()) {
+            // Under TLS, this would put encrypted bytes into the frames.
+            channel.config().setRecvByteBufAllocator(new FrameReads(frames));
+        }
         channel.pipeline().addLast(new IdleCloser(settings.maxIdleMs(), limits.nanoTime()), frames, next);
     }
 
@@ -208,7 +230,8 @@ final class PeerConnection {
             return;
         }
         link = next;
-        link.versions = connected.versions();
+        link.handshake = connected.handshake();
+        link.address = address;
         link.remote = ((InetSocketAddress) connected.channel().remoteAddress()).getAddress();
         failedAttempts = 0;
         reported.clear();
@@ -264,6 +287,9 @@ final class PeerConnection {
         waiting.removeIf(call -> call.deadlineNanos - nowNanos <= 0 && late.add(call));
         if (!late.isEmpty()) {
             var why = whyWaiting();
+            if (link != null && link.login != null) {
+                link.login.fail(why);
+            }
             if (dialer != null && dialer.isGreeting()) {
                 dialer.skip(why);
             }
@@ -281,11 +307,9 @@ final class PeerConnection {
 
     private String whyWaiting() {
         if (link != null) {
-            return "it did not answer the requests before this one";
+            return link.login != null ? link.login.whatIsMissing() : "it did not answer the requests before this one";
         }
-        return dialer != null && dialer.isGreeting()
-                ? "it did not answer ApiVersions"
-                : "it did not accept a connection";
+        return dialer != null ? dialer.whatIsMissing() : "it did not accept a connection";
     }
 
     // ---- failures
@@ -335,9 +359,14 @@ final class PeerConnection {
     /** One TCP connection: matches its responses with the requests. */
     private final class Link extends ChannelInboundHandlerAdapter implements FrameDecoder.Closings {
         private ChannelHandlerContext context;
-        /** See {@link Greeting#versions}. */
-        private short[] versions;
+        private final Map<ApiKey, Short> versions = new EnumMap<>(ApiKey.class);
+        private Handshake handshake;
+        /** The login that renews the session; null while none is under way. */
+        private Greeting login;
 
+        private HostPort address;
+        private boolean wasAnswered;
+        private boolean wasRefused;
         private InetAddress remote;
         private String whyBroken;
         private boolean flushPosted;
@@ -345,6 +374,39 @@ final class PeerConnection {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             this.context = context;
+        }
+
+        private short versionOf(ApiKey api) {
+            return versions.computeIfAbsent(api, handshake::versionOf);
+        }
+
+        /** Whether requests may be sent. If the session is too old for that, it is renewed as soon as possible. */
+        private boolean hasSession() {
+            if (login != null) {
+                return false;
+            }
+            boolean isDue = handshake.isLoginDue(loop.ticker().nanoTime());
+            if (isDue && sent.isEmpty()) {
+                logInAgain();
+            }
+            return !isDue;
+        }
+
+        /** If this fails, the waiting requests get a new connection, which also reports a refusal. */
+        @SuppressWarnings("FutureReturnValueIgnored") // The callback handles failures.
+        private void logInAgain() {
+            login = Greeting.again(handshake, address, settings);
+            login.ready.whenComplete((renewed, failure) -> {
+                login = null;
+                if (failure == null) {
+                    // A session that is too short to use would otherwise be renewed for ever.
+                    sendWaiting();
+                } else {
+                    broken(failure.getMessage());
+                }
+            });
+            var pipeline = context.pipeline();
+            pipeline.addBefore(pipeline.context(IdleCloser.class).name(), null, login);
         }
 
         private void flushSoon() {
@@ -372,12 +434,23 @@ final class PeerConnection {
                         call.use == null ? copy(frame) : frame.bytes().nioBuffer());
             } catch (MalformedMessageException e) {
                 frame.release();
-                broken(call.whyMalformed(e));
+                broken(PeerCall.whyMalformed(call.api, call.version, e));
                 return;
             }
             sent.poll();
             sentBytes -= call.sizeBytes;
-            if (call.use != null) {
+            wasAnswered = true;
+            boolean isRefusal = call.refusesThisNode(response);
+            if (isRefusal) {
+                settings.security().refusals().ofRequest(address);
+            }
+            if (isRefusal && call.isForController()) {
+                // The pause spares the other node's audit log, and the next connection may have another certificate.
+                frame.release();
+                wasRefused = true;
+                broken("this node lacks CLUSTER_ACTION");
+                fail(call, "this node lacks CLUSTER_ACTION", false);
+            } else if (call.use != null) {
                 lend(frame, response, call);
             } else {
                 frame.release();
@@ -445,7 +518,11 @@ final class PeerConnection {
             sentBytes = 0;
             String why = whyBroken == null ? "it closed the connection" : whyBroken;
             LOG.debug("The connection to {} for {} is closed: {}", PeerConnection.this, lane, why);
+            unansweredLinks = wasAnswered || whyBroken != null ? 0 : unansweredLinks + 1;
             backOff();
+            if (wasRefused) {
+                nextAttemptNanos = nowNanos() + TimeUnit.MILLISECONDS.toNanos(MAX_BACKOFF_MS);
+            }
             failAll(sent, why, true);
             resume();
         }

@@ -13,6 +13,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode;
 import io.barnabas.metadata.MetadataNodeConfig;
@@ -23,6 +24,7 @@ import io.barnabas.metadata.controller.TopicDefaults;
 import io.barnabas.metadata.quorum.Quorum;
 import io.barnabas.metadata.quorum.QuorumListener;
 import io.barnabas.metadata.quorum.QuorumState;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -79,7 +81,8 @@ class MetadataFeedTest {
                 node.metadata(),
                 node::lead,
                 CLUSTER,
-                () -> new TreeMap<>(Map.of(1, new HostPort("a", 1), 2, new HostPort("b", 1), 3, new HostPort("c", 1))),
+                listener -> new TreeMap<>(
+                        Map.of(1, new HostPort("a", 1), 2, new HostPort("b", 1), 3, new HostPort("c", 1))),
                 timer,
                 Runnable::run);
         private QuorumListener log;
@@ -124,7 +127,8 @@ class MetadataFeedTest {
             var voter = voters.get(id);
             return voter.isDown
                     ? CompletableFuture.failedFuture(new PeerException("refused", false))
-                    : (CompletionStage<R>) voter.feed.ask(null, (MetadataFeedRequest) request);
+                    : (CompletionStage<R>) voter.feed.ask(
+                            RequestContext.ofNode(ApiKey.METADATA_FEED, (short) 0), (MetadataFeedRequest) request);
         }
 
         @Override

@@ -25,7 +25,7 @@ class ProcessWatchTest {
         return new ProcessWatch(
                 1,
                 new HostPort("h", PORT),
-                world,
+                world::connect,
                 () -> isConnectedToThisNode,
                 world,
                 () -> world.nowMs,
@@ -107,7 +107,13 @@ class ProcessWatchTest {
         var own = new OwnAddressWatch(2, new HostPort("h", ownPort), world, world, () -> world.nowMs);
         own.start();
         var watch = new ProcessWatch(
-                1, new HostPort("h", PORT), world, own::isInterrupted, world, () -> world.nowMs, () -> ends.add(0L));
+                1,
+                new HostPort("h", PORT),
+                world::connect,
+                own::isInterrupted,
+                world,
+                () -> world.nowMs,
+                () -> ends.add(0L));
         world.pass(5_000);
         world.become(PORT, State.ENDED);
         world.become(ownPort, State.ENDED);

@@ -60,7 +60,12 @@ public final class ClientSecurity implements AutoCloseable {
 
     /** The same TLS, or none, with a login by OAUTHBEARER. */
     public ClientSecurity withBearerToken(String token) {
-        return new ClientSecurity(tls, new BearerClient(token));
+        return new ClientSecurity(tls, OAuthClient.withToken(token));
+    }
+
+    /** The same, but the certificate at this address must be made out to another name. */
+    public ClientSecurity expecting(String host, int port, String name) {
+        return tls == null ? this : new ClientSecurity(tls.expecting(host, port, name), mechanism);
     }
 
     public boolean usesTls() {

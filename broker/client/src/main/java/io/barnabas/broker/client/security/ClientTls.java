@@ -1,7 +1,9 @@
 package io.barnabas.broker.client.security;
 
 import java.security.GeneralSecurityException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import javax.net.ssl.SSLContext;
@@ -14,7 +16,17 @@ final class ClientTls {
     private static final String ENGINE_CLASS = "ssl.engine.factory.class";
 
     private final SSLContext context;
-    private final SSLParameters parameters = new SSLParameters();
+    private final SSLParameters parameters;
+    /** The names for which some addresses have their certificates. */
+    private final Map<Address, String> names;
+
+    private record Address(String host, int port) {}
+
+    private ClientTls(SSLContext context, SSLParameters parameters, Map<Address, String> names) {
+        this.context = context;
+        this.parameters = parameters;
+        this.names = names;
+    }
 
     ClientTls(SecuritySettings settings) {
         if (settings.text(ENGINE_CLASS)
@@ -24,6 +36,8 @@ final class ClientTls {
                     + " names a class that Barnabas cannot run. Remove it, and set a keystore and a truststore.");
         }
         context = contextOf(settings);
+        parameters = new SSLParameters();
+        names = Map.of();
         var known = context.getSupportedSSLParameters();
         parameters.setProtocols(chosen(settings, "ssl.enabled.protocols", known.getProtocols(), "TLSv1.2", "TLSv1.3"));
         parameters.setCipherSuites(chosen(settings, "ssl.cipher.suites", known.getCipherSuites()));
@@ -61,8 +75,14 @@ final class ClientTls {
         return names.isEmpty() ? null : names.toArray(String[]::new);
     }
 
+    ClientTls expecting(String host, int port, String name) {
+        var more = new HashMap<>(names);
+        more.put(new Address(host, port), name);
+        return new ClientTls(context, parameters, Map.copyOf(more));
+    }
+
     SSLEngine newEngine(String host, int port) {
-        var engine = context.createSSLEngine(host, port);
+        var engine = context.createSSLEngine(names.getOrDefault(new Address(host, port), host), port);
         engine.setUseClientMode(true);
         engine.setSSLParameters(parameters);
         return engine;

@@ -16,7 +16,8 @@ public final class Mechanisms {
      */
     public static ClientMechanism of(String name, SecuritySettings settings, JaasEntry jaas) {
         return switch (name) {
-            case "" -> throw new SettingsException("sasl.mechanism is empty.");
+            case "OAUTHBEARER" -> OAuthClient.of(settings, jaas);
+            case "GSSAPI" -> KerberosClient.of(settings, jaas);
             default -> {
                 refuseForeignClasses(settings);
                 yield withPassword(

@@ -1,0 +1,76 @@
+package io.barnabas.broker.network.peer;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+import io.barnabas.broker.client.security.ClientMechanism;
+import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.Mechanisms;
+import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.client.security.SettingsException;
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+
+/** The SASL credentials of a node for one listener of the other nodes. Any thread. */
+final class PeerLogin implements AutoCloseable {
+    private final ClientMechanism mechanism;
+    private final Optional<String> user;
+    /** It starts with the first login. One is enough: what makes a login wait makes all others wait too. */
+    private final EventExecutor thread = new DefaultEventExecutor(new DefaultThreadFactory("peer-login", true));
+
+    private PeerLogin(ClientMechanism mechanism, Optional<String> user) {
+        this.mechanism = mechanism;
+        this.user = user;
+    }
+
+    /**
+     * Takes the credentials from the listener's own JAAS settings, as Kafka does.
+     *
+     * @throws SettingsException if they have none
+     */
+    static PeerLogin of(SecuritySettings settings, String listener, String mechanism) {
+        var jaas = Jaas.ofServer(settings, listener, mechanism);
+        return new PeerLogin(
+                Mechanisms.of(mechanism, settings.ofMechanism(mechanism), jaas), Mechanisms.userOf(mechanism, jaas));
+    }
+
+    /** For a node that runs without credentials, because it may never meet another one. Each login fails. */
+    static PeerLogin lacking(String name, String why) {
+        var mechanism = new ClientMechanism() {
+            @Override
+            public String name() {
+                return name;
+            }
+
+            @Override
+            public Dialog begin(String host) throws IOException {
+                throw new IOException(why);
+            }
+        };
+        return new PeerLogin(mechanism, Optional.empty());
+    }
+
+    ClientMechanism mechanism() {
+        return mechanism;
+    }
+
+    /** The name of the node's principal; empty if only the other nodes know it. */
+    Optional<String> user() {
+        return user;
+    }
+
+    /** Runs the steps of a login, which must not hold up an I/O thread. */
+    Executor thread() {
+        return thread;
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The thread may wait for a KDC, and the node need not.
+    public void close() {
+        thread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        mechanism.close();
+    }
+}
