@@ -33,6 +33,9 @@ final class Exchange {
     /** Null if no response is sent. */
     ApiMessage response;
 
+    /** Null while the node has no quotas. */
+    Charge charge;
+
     WireWriter encoded;
     Throwable failure;
     boolean closes;
@@ -127,6 +130,9 @@ final class Exchange {
             return;
         }
         try {
+            if (charge != null) {
+                charge.settle(context(), message, response, responseVersion());
+            }
             encoded = FrameEncoder.response(request.context(), response, responseVersion());
         } catch (RuntimeException e) {
             failure = e;

@@ -2,6 +2,7 @@ package io.barnabas.broker.network;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Passes requests to their handlers and sends the responses in the order of the requests. As in Kafka, the requests of
  * a connection are handled one after the other. Only appends may overlap. The next request waits, and nothing more is
  * read, while too many appends or too many of their bytes are in progress, or while the client does not read its
- * responses. Everything runs on the connection's thread, except the requests that {@link RequestThreads} takes. All
+ * responses, or while the {@link Throttle} pauses it. Everything runs on the connection's thread, except the requests that {@link RequestThreads} takes. All
  * responses that are ready in one turn of that thread are sent with one flush.
  */
 final class ResponseSequencer extends ChannelInboundHandlerAdapter {
@@ -38,6 +39,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private final Executor requestThreads;
     private final ClosingLog closings;
     private final LongSupplier nanoTime;
+    private final Quotas quotas;
     private final ArrayDeque<Exchange> unanswered = new ArrayDeque<>(4);
     private MessageMemory messages;
     private UnsentResponses.Account unsent;
@@ -45,6 +47,10 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private ChannelHandlerContext context;
     private Exchange waiting;
     private Runnable whenAnswered;
+    /** Null until a request has arrived while the node had quotas. */
+    private Throttle throttle;
+
+    private boolean isNode;
     private long unansweredBytes;
     private boolean flushPosted;
 
@@ -57,6 +63,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             Channel channel) {
         this.failures = failures;
         this.counts = counts;
+        this.quotas = quotas;
         this.requestThreads = requestThreads;
         this.unsent = limits.ofClients().unsent().of(channel);
         this.messages = limits.ofClients().messages();
@@ -69,8 +76,9 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         source = frames;
     }
 
-    /** Counts requests and responses against other memory. Precondition: there was no request yet. */
+    /** The client is another node, whose messages count against other memory. Precondition: there was no request yet. */
     void use(ConnectionMemory memory) {
+        isNode = true;
         messages = memory.messages();
         unsent = memory.unsent().of(context.channel());
     }
@@ -92,21 +100,36 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
                 && unanswered.size() < MAX_REQUESTS
                 && unansweredBytes < MAX_REQUEST_BYTES
                 && (unanswered.isEmpty() || unanswered.peekLast().overlaps())
-                && context.channel().isWritable();
+                && mayBegin();
+    }
+
+    private boolean mayBegin() {
+        return (throttle == null || !throttle.isPaused()) && context.channel().isWritable();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         var next = new Exchange((Request) message, messages, nanoTime.getAsLong());
+        var meter = quotas.clients();
+        if (meter != null && throttle == null) {
+            throttle = new Throttle(
+                    meter, context.channel(), isNode, this::blocksMemory, this::resume, closings, nanoTime);
+        }
         if (!context.channel().isActive()) {
             endWaiting();
             endWith(next);
+        } else if (throttle != null && throttle.delays(next)) {
+            waiting = next;
         } else if (unanswered.isEmpty()
                 || next.overlaps() && unanswered.peekLast().overlaps()) {
             begin(next);
         } else {
             waiting = next;
         }
+    }
+
+    private boolean blocksMemory() {
+        return waiting != null && waiting.requestBytes() > FrameDecoder.UNCOUNTED_BYTES && source.isShortOfMemory();
     }
 
     private void endWaiting() {
@@ -122,7 +145,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
      * other requests are dropped.
      */
     private void endWith(Exchange exchange) {
-        if (exchange.overlaps()) {
+        if (exchange.overlaps() && (throttle == null || throttle.lets(exchange))) {
             begin(exchange);
         } else {
             exchange.release();
@@ -132,6 +155,9 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private void begin(Exchange exchange) {
         unanswered.add(exchange);
         unansweredBytes += exchange.requestBytes();
+        if (throttle != null) {
+            exchange.charge = throttle.begins(exchange);
+        }
         if (exchange.leavesConnectionThread()) {
             requestThreads.execute(() -> handle(exchange));
         } else {
@@ -140,12 +166,15 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     }
 
     private void handle(Exchange exchange) {
+        long beganNs = exchange.charge == null ? 0 : nanoTime.getAsLong();
         CompletionStage<? extends ApiMessage> answer;
         try {
             answer = exchange.handle();
         } catch (RuntimeException | Error e) {
-            complete(exchange, null, e);
-            return;
+            answer = CompletableFuture.failedFuture(e);
+        }
+        if (exchange.charge != null) {
+            exchange.charge.worked(nanoTime.getAsLong() - beganNs);
         }
         answer.whenComplete((response, failure) -> complete(exchange, response, failure));
     }
@@ -209,7 +238,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     }
 
     private void resume() {
-        if (waiting != null && unanswered.isEmpty() && context.channel().isWritable()) {
+        if (waiting != null && unanswered.isEmpty() && mayBegin()) {
             var next = waiting;
             waiting = null;
             begin(next);
@@ -234,6 +263,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
                 context.close();
                 return false;
             }
+            long beganNs = exchange.charge == null ? 0 : nanoTime.getAsLong();
             if (exchange.response != null) {
                 exchange.encode();
                 if (exchange.failure != null) {
@@ -243,7 +273,12 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
                 }
                 unsent.queued(FrameEncoder.write(context, exchange.encoded));
             }
-            exchange.count(counts, nanoTime.getAsLong());
+            long nowNs = nanoTime.getAsLong();
+            exchange.count(counts, nowNs);
+            if (exchange.charge != null) {
+                throttle.worked(nowNs - beganNs);
+                throttle.ends(exchange.charge);
+            }
             return exchange.response != null;
         } catch (RuntimeException e) {
             failures.unexpected(exchange.context(), e);
@@ -256,7 +291,13 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
 
     private void flush() {
         flushPosted = false;
-        context.flush();
+        if (throttle == null) {
+            context.flush();
+        } else {
+            long beganNs = nanoTime.getAsLong();
+            context.flush();
+            throttle.worked(nanoTime.getAsLong() - beganNs);
+        }
         unsent.flushed();
     }
 
@@ -271,6 +312,9 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         endWaiting();
+        if (throttle != null) {
+            throttle.end();
+        }
         unanswered.forEach(Exchange::abandon);
         unsent.closed();
         context.fireChannelInactive();

@@ -1,23 +1,139 @@
 package io.barnabas.broker.quota;
 
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+import io.barnabas.broker.config.AddressLimits;
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.QuotaEntity;
 import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The quotas that a node enforces. */
+/** The quotas that a node enforces. It keeps them in step with the metadata and the dynamic configs. Any thread. */
 public final class Quotas {
-    /** For listeners without quotas. */
+    private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
+
+    /** For listeners without quotas. It must not be given metadata. */
     public static final Quotas NONE = new Quotas();
 
-    private Quotas() {}
+    private final Telemetry telemetry;
+    private final LongSupplier nowMs;
+    private final ConnectionQuotas ofBroker;
+    private final ConnectionQuotas ofController;
+    private volatile ConnectionRules connectionRules;
+    /** Null while no user or client id has a quota. */
+    private volatile ClientMeter active;
 
-    public static Quotas of(BrokerConfig config, Telemetry telemetry, Clock clock) {
-        return NONE;
+    // Guarded by this object.
+    private BrokerConfig config;
+    private AddressLimits addressLimits;
+    private MetadataImage image;
+    private Set<String> nodeHosts;
+    /** Null until there has been a quota. */
+    private ClientMeter meter;
+
+    private Quotas() {
+        telemetry = null;
+        nowMs = null;
+        ofBroker = null;
+        ofController = null;
     }
 
-    public void apply(MetadataChange change) {}
+    private Quotas(BrokerConfig config, Telemetry telemetry, Clock clock) {
+        this.config = config;
+        this.telemetry = telemetry;
+        nowMs = () -> Math.floorDiv(clock.nanoTime(), 1_000_000);
+        var windows = Windows.of(config, "quota.window.");
+        ofBroker = new ConnectionQuotas(() -> connectionRules, windows, telemetry, nowMs);
+        ofController = new ConnectionQuotas(() -> connectionRules, windows, telemetry, nowMs);
+        addressLimits = AddressLimits.of(config);
+        renewConnectionRules();
+    }
+
+    /** @throws ConfigException if the limits for addresses are malformed */
+    public static Quotas of(BrokerConfig config, Telemetry telemetry, Clock clock) {
+        return new Quotas(config, telemetry, clock);
+    }
+
+    /** What measures clients; null while no user or client id has a quota. */
+    public ClientMeter clients() {
+        return active;
+    }
+
+    /** The limits for connections, which a node's broker and controller count separately; null for {@link #NONE}. */
+    public ConnectionQuotas connections(boolean toController) {
+        return toController ? ofController : ofBroker;
+    }
+
+    public synchronized void apply(MetadataChange change) {
+        var before = quotas();
+        image = change.after();
+        boolean changed = !before.equals(quotas());
+        if (changed) {
+            renewClientQuotas();
+        }
+        if (changed || !nodeHosts.equals(nodeHosts())) {
+            renewConnectionRules();
+        }
+    }
 
     /** @param current the node's configuration with its dynamic configs */
-    public void reconfigure(BrokerConfig current) {}
+    public synchronized void reconfigure(BrokerConfig current) {
+        config = current;
+        try {
+            addressLimits = AddressLimits.of(current);
+        } catch (ConfigException e) {
+            LOG.error("The limits for addresses stay as they were: {}", e.getMessage());
+        }
+        renewConnectionRules();
+    }
+
+    private Map<QuotaEntity, Map<String, Double>> quotas() {
+        return image == null ? Map.of() : image.clientQuotas().all();
+    }
+
+    private void renewClientQuotas() {
+        // In Kafka, such a class replaces the stored quotas. A node starts with it only if it need not be enforced.
+        if (!config.text("client.quota.callback.class").orElse("").isBlank()) {
+            return;
+        }
+        if (meter == null) {
+            meter = new ClientMeter(
+                    Windows.of(config, "quota.window."),
+                    Windows.of(config, "controller.quota.window."),
+                    telemetry,
+                    nowMs);
+        }
+        active = meter.use(quotas()) ? meter : null;
+    }
+
+    private void renewConnectionRules() {
+        nodeHosts = nodeHosts();
+        connectionRules = new ConnectionRules(config, addressLimits, quotas(), nodeHosts);
+    }
+
+    /** The hosts of the cluster's nodes. They matter only if addresses must be listed to connect. */
+    private Set<String> nodeHosts() {
+        if (addressLimits.general() > 0) {
+            return Set.of();
+        }
+        var hosts = new HashSet<String>();
+        config.quorumVoters().forEach(voter -> hosts.add(voter.host()));
+        config.quorumBootstrapServers().forEach(server -> hosts.add(server.host()));
+        if (image != null) {
+            image.cluster()
+                    .brokers()
+                    .forEach(broker -> broker.listeners().values().forEach(at -> hosts.add(at.host())));
+            image.controllers().all().forEach(node -> node.endPoints().forEach(at -> hosts.add(at.host())));
+        }
+        hosts.remove("");
+        return hosts;
+    }
 }

@@ -206,6 +206,15 @@ final class FetchCall implements Waiters.Waiter {
 
     private void respond(List<FetchedPartition> fetched) {
         end();
+        int throttleMs = limits.fetcher().isFollower()
+                ? 0
+                : context.connection()
+                        .quotas()
+                        .fetchThrottleMs(context, () -> scope.answerBytes(fetched, context.apiVersion()));
+        if (throttleMs > 0) {
+            answer.complete(scope.emptyAnswer(fetched).throttleTimeMs(throttleMs));
+            return;
+        }
         FetchResponse response = scope.answer(fetched, limits.fetcher(), sessions, clock.nowMs());
         for (var one : fetched) {
             if (one.failed()) {

@@ -1,5 +1,7 @@
 package io.barnabas.broker.handler.data;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +18,7 @@ import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
@@ -23,6 +26,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -97,17 +101,24 @@ public final class FetchHandler implements Handler<FetchRequest> {
 
     @Override
     public CompletionStage<FetchResponse> handle(RequestContext context, FetchRequest request) {
+        short version = context.apiVersion();
+        var fetcher = Fetcher.of(request, version, context.principal().text());
+        if (fetcher.isFollower() && !context.allowsOnCluster(Operation.CLUSTER_ACTION)) {
+            var refusal = new FetchResponse().responses(failed(request, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+            return CompletableFuture.completedFuture(refusal);
+        }
         if (IntendedLeader.isOther(request, cluster.brokerId(), cluster.image())) {
             return CompletableFuture.completedFuture(refuse(request));
         }
-        short version = context.apiVersion();
-        var scope = FetchScope.of(request, version, sessions, clock.nowMs());
+        var scope = FetchScope.of(request, version, fetcher, sessions, clock.nowMs());
         int most = Math.min(request.maxBytes(), maxBytes);
-        var limits = new FetchLimits(
-                request.maxWaitMs(), Math.min(request.minBytes(), most), most, Fetcher.of(request, version));
+        if (!fetcher.isFollower()) {
+            most = Math.min(most, context.connection().quotas().maxFetchBytes(context));
+        }
+        var limits = new FetchLimits(request.maxWaitMs(), Math.min(request.minBytes(), most), most, fetcher);
         var call = new FetchCall(context, scope, limits, reader, coldReads, sessions, cluster, clock);
-        if (limits.fetcher().isFollower()) {
-            int follower = limits.fetcher().brokerId();
+        if (fetcher.isFollower()) {
+            int follower = fetcher.brokerId();
             long activeEpoch = partitions.heardFrom(follower);
             if (scope.changed() != null) {
                 scope.session().followerIsActive(activeEpoch);
@@ -142,7 +153,7 @@ public final class FetchHandler implements Handler<FetchRequest> {
 
     @Override
     public String alsoCountedAs(FetchRequest request) {
-        return Fetcher.of(request, FetchRequest.HIGHEST_VERSION).isFollower() ? "FetchFollower" : "FetchConsumer";
+        return Fetcher.isFollower(request) ? "FetchFollower" : "FetchConsumer";
     }
 
     @Override
@@ -157,15 +168,18 @@ public final class FetchHandler implements Handler<FetchRequest> {
     @Override
     public ApiMessage failure(RequestContext context, FetchRequest request, ErrorCode error) {
         var response = new FetchResponse().errorCode(error.code()).sessionId(request.sessionId());
-        if (context.apiVersion() < 13) {
-            for (var topic : request.topics()) {
-                var failed = new FetchResponse.FetchableTopicResponse().topic(topic.topic());
-                for (var partition : topic.partitions()) {
-                    failed.partitions().add(FetchReader.failure(partition.partition(), error));
-                }
-                response.responses().add(failed);
+        return context.apiVersion() < 13 ? response.responses(failed(request, error)) : response;
+    }
+
+    private static List<FetchableTopicResponse> failed(FetchRequest request, ErrorCode error) {
+        var topics = new ArrayList<FetchableTopicResponse>();
+        for (var topic : request.topics()) {
+            var failed = new FetchableTopicResponse().topic(topic.topic()).topicId(topic.topicId());
+            for (var partition : topic.partitions()) {
+                failed.partitions().add(FetchReader.failure(partition.partition(), error));
             }
+            topics.add(failed);
         }
-        return response;
+        return topics;
     }
 }

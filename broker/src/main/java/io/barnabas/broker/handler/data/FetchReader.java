@@ -116,9 +116,6 @@ final class FetchReader {
             int left,
             boolean atLeastOneBatch,
             boolean onlyRecent) {
-        if (limits.fetcher().isFollower() && !context.allowsOnCluster(Operation.CLUSTER_ACTION)) {
-            return failed(target, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-        }
         if (target.topic() == null) {
             target.topic(cluster.topicName(target.topicId()));
         }

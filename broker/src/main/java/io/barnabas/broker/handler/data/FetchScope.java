@@ -10,6 +10,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.wire.WireWriter;
 
 /**
  * The partitions that one Fetch request reads, and the session to which its response belongs: none, a new one, or an
@@ -32,17 +33,17 @@ record FetchScope(
     private static final short FIRST_TOPIC_ID_VERSION = 13;
 
     /** Finds the session that a request names and updates it with the request, or refuses the request. */
-    static FetchScope of(FetchRequest request, short version, FetchSessions sessions, long nowMs) {
+    static FetchScope of(FetchRequest request, short version, Fetcher fetcher, FetchSessions sessions, long nowMs) {
         boolean usesTopicIds = version >= FIRST_TOPIC_ID_VERSION;
         int epoch = request.sessionEpoch();
         if (epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH) {
-            if (request.sessionId() != FetchSessions.NONE) {
+            if (request.sessionId() != FetchSessions.NONE && sessions.find(request.sessionId(), fetcher) != null) {
                 sessions.remove(request.sessionId());
             }
             boolean creates = epoch == INITIAL_EPOCH && version >= 7;
             return new FetchScope(requested(request, usesTopicIds), null, 0, creates, usesTopicIds, ErrorCode.NONE);
         }
-        FetchSession session = sessions.find(request.sessionId());
+        FetchSession session = sessions.find(request.sessionId(), fetcher);
         if (session == null) {
             return refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
         }
@@ -139,6 +140,29 @@ record FetchScope(
             sessionId = sessions.create(targets, usesTopicIds, fetcher, nowMs);
         }
         return new FetchResponse().sessionId(sessionId).responses(byTopic(fetched));
+    }
+
+    /** The size that {@link #answer} would have, as Kafka counts it for quotas. The session stays as it is. */
+    int answerBytes(List<FetchedPartition> fetched, short version) {
+        var included = fetched;
+        if (session != null) {
+            synchronized (session) {
+                included =
+                        fetched.stream().filter(one -> one.target().isNews(one)).toList();
+            }
+        }
+        var writer = new WireWriter();
+        new FetchResponse().responses(byTopic(included)).write(writer, version);
+        return Integer.BYTES + writer.sizeBytes();
+    }
+
+    /**
+     * Builds a response without partitions, and releases the files of what was read. No session is created, and an
+     * existing one remembers nothing as sent, so that the next response has all that this one would have had.
+     */
+    FetchResponse emptyAnswer(List<FetchedPartition> fetched) {
+        fetched.forEach(FetchedPartition::drop);
+        return session == null ? new FetchResponse().errorCode(error.code()) : incrementalAnswer(List.of());
     }
 
     private FetchResponse incrementalAnswer(List<FetchedPartition> fetched) {

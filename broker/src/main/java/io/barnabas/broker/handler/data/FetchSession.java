@@ -14,6 +14,7 @@ import io.barnabas.broker.handler.data.FetchTarget.Key;
  */
 final class FetchSession {
     private final int id;
+    private final String principal;
     private final boolean usesTopicIds;
     private final long createdMs;
     private final LinkedHashMap<Key, FetchTarget> targets = new LinkedHashMap<>();
@@ -31,6 +32,7 @@ final class FetchSession {
      */
     FetchSession(
             int id,
+            String principal,
             boolean usesTopicIds,
             List<FetchTarget> targets,
             ChangedPartitions changed,
@@ -38,6 +40,7 @@ final class FetchSession {
             long nowMs) {
         this.copied = copied;
         this.id = id;
+        this.principal = principal;
         this.usesTopicIds = usesTopicIds;
         this.createdMs = nowMs;
         this.usedMs = nowMs;
@@ -47,6 +50,10 @@ final class FetchSession {
 
     int id() {
         return id;
+    }
+
+    boolean belongsTo(Fetcher fetcher) {
+        return principal.equals(fetcher.principal());
     }
 
     boolean usesTopicIds() {

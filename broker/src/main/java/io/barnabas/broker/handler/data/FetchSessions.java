@@ -16,8 +16,8 @@ import io.barnabas.protocol.Uuid;
  * partitions in all sessions is limited, too, because clients may name any number of them. Any thread; one short lock.
  *
  * <p>Clients cannot take the place of followers. Each broker of the cluster may have one session as a follower, outside of
- * both limits, as long as it names no more partitions than it can copy from here. Any client can pretend to be a
- * follower, but gains no more than that.
+ * both limits, as long as it names no more partitions than it can copy from here. A client with
+ * CLUSTER_ACTION can pretend to be a follower, but gains no more than that.
  */
 public final class FetchSessions {
     static final int NONE = 0;
@@ -55,9 +55,10 @@ public final class FetchSessions {
         this.maxPartitions = maxPartitions;
     }
 
-    /** Null if there is no session with this id. */
-    synchronized FetchSession find(int id) {
-        return byUse.get(id);
+    /** Null if there is no session with this id, or if it belongs to another principal. */
+    synchronized FetchSession find(int id, Fetcher fetcher) {
+        var session = byUse.get(id);
+        return session != null && session.belongsTo(fetcher) ? session : null;
     }
 
     void remove(int id) {
@@ -120,7 +121,7 @@ public final class FetchSessions {
             id = ids.get().hashCode() & Integer.MAX_VALUE;
         } while (id == NONE || byUse.containsKey(id));
         var changed = fetcher.isFollower() ? new ChangedPartitions() : null;
-        var session = new FetchSession(id, usesTopicIds, targets, changed, copied, nowMs);
+        var session = new FetchSession(id, fetcher.principal(), usesTopicIds, targets, changed, copied, nowMs);
         byUse.put(id, session);
         recount(session);
         if (copied > 0) {

@@ -107,17 +107,21 @@ final class FetchTarget {
         return sentLogStartOffset >= 0 && sentLogStartOffset != fetched.logStartOffset();
     }
 
-    /** Whether an incremental response must contain the partition. Remembers the offsets in this response. */
+    /** Whether an incremental response must contain the partition. */
+    boolean isNews(FetchedPartition fetched) {
+        return fetched.sizeBytes() > 0
+                || fetched.failed()
+                || fetched.diverges()
+                || fetched.redirects()
+                || sentHighWatermark != fetched.highWatermark()
+                || sentLogStartOffset != fetched.logStartOffset();
+    }
+
+    /** Like {@link #isNews}, but remembers the offsets in this response. */
     boolean mustContain(FetchedPartition fetched) {
-        boolean mustContain = fetched.sizeBytes() > 0 || fetched.failed() || fetched.diverges() || fetched.redirects();
-        if (sentHighWatermark != fetched.highWatermark()) {
-            sentHighWatermark = fetched.highWatermark();
-            mustContain = true;
-        }
-        if (sentLogStartOffset != fetched.logStartOffset()) {
-            sentLogStartOffset = fetched.logStartOffset();
-            mustContain = true;
-        }
+        boolean mustContain = isNews(fetched);
+        sentHighWatermark = fetched.highWatermark();
+        sentLogStartOffset = fetched.logStartOffset();
         if (fetched.failed() || fetched.diverges()) {
             // Include the partition in the next response, too: the error may have been resolved by then, and a follower
             // ignores the high watermark while its log diverges.

@@ -11,24 +11,45 @@ import io.barnabas.storage.log.ReadIsolation;
  * @param readsFollowers whether the client can fetch from followers (KIP-392)
  * @param rack the rack of a consumer; empty if unknown
  * @param isolation which records the client may read
+ * @param principal who the client is; only it may use the session that it creates
  */
-record Fetcher(int brokerId, long brokerEpoch, boolean readsFollowers, String rack, ReadIsolation isolation) {
+record Fetcher(
+        int brokerId,
+        long brokerEpoch,
+        boolean readsFollowers,
+        String rack,
+        ReadIsolation isolation,
+        String principal) {
     private static final int NO_BROKER = -1;
     private static final byte READ_COMMITTED = 1;
     private static final short FIRST_VERSION_WITH_RACK = 11;
 
-    static Fetcher of(FetchRequest request, short version) {
-        // Only one of the two fields is in a request, depending on its version. The other one is −1.
-        int broker = Math.max(request.replicaId(), request.replicaState().replicaId());
-        if (broker > NO_BROKER) {
-            return new Fetcher(broker, request.replicaState().replicaEpoch(), false, "", ReadIsolation.LOG_END);
+    static Fetcher of(FetchRequest request, short version, String principal) {
+        if (isFollower(request)) {
+            return new Fetcher(
+                    brokerOf(request),
+                    request.replicaState().replicaEpoch(),
+                    false,
+                    "",
+                    ReadIsolation.LOG_END,
+                    principal);
         }
         return new Fetcher(
                 NO_BROKER,
                 -1,
                 version >= FIRST_VERSION_WITH_RACK,
                 request.rackId(),
-                request.isolationLevel() == READ_COMMITTED ? ReadIsolation.COMMITTED : ReadIsolation.HIGH_WATERMARK);
+                request.isolationLevel() == READ_COMMITTED ? ReadIsolation.COMMITTED : ReadIsolation.HIGH_WATERMARK,
+                principal);
+    }
+
+    static boolean isFollower(FetchRequest request) {
+        return brokerOf(request) > NO_BROKER;
+    }
+
+    /** Only one of the two fields is in a request, depending on its version. The other one is −1. */
+    private static int brokerOf(FetchRequest request) {
+        return Math.max(request.replicaId(), request.replicaState().replicaId());
     }
 
     boolean isFollower() {

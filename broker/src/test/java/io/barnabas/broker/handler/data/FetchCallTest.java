@@ -125,7 +125,7 @@ class FetchCallTest {
         var call = new FetchCall(
                 new RequestContext(connection, ApiKey.FETCH, (short) 11, 1, "client"),
                 new FetchScope(new Targets(), null, 0, false, false, ErrorCode.NONE),
-                new FetchLimits(500, minBytes, 1_000, new Fetcher(-1, -1, true, "", isolation)),
+                new FetchLimits(500, minBytes, 1_000, new Fetcher(-1, -1, true, "", isolation, "User:alice")),
                 new FetchReader(partitions, cluster, NearestReplicas.NONE, new ReplicationThrottle(Clock.SYSTEM)),
                 new ColdReads(threads::add, Clock.SYSTEM),
                 sessions,

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 class FetchSessionsTest {
     private static final short VERSION = 12;
-    private static final Fetcher CONSUMER = new Fetcher(-1, -1, true, "", ReadIsolation.HIGH_WATERMARK);
+    private static final Fetcher CONSUMER = new Fetcher(-1, -1, true, "", ReadIsolation.HIGH_WATERMARK, "User:alice");
 
     private static final int FOLLOWER = 2;
     private static final int FOLLOWER_PARTITIONS = 8;
@@ -43,12 +43,12 @@ class FetchSessionsTest {
     }
 
     private static int create(FetchSessions sessions, Fetcher fetcher, int partitions, long nowMs) {
-        var scope = FetchScope.of(fetch(0, 0, partitions), VERSION, sessions, nowMs);
+        var scope = FetchScope.of(fetch(0, 0, partitions), VERSION, CONSUMER, sessions, nowMs);
         return sessions.create(scope.targets(), false, fetcher, nowMs);
     }
 
     private static Fetcher follower(int brokerId) {
-        return new Fetcher(brokerId, 1, false, "", ReadIsolation.LOG_END);
+        return new Fetcher(brokerId, 1, false, "", ReadIsolation.LOG_END, "User:alice");
     }
 
     /** A thousand sessions with hundred thousands of partitions each would not fit into the memory. */
@@ -62,14 +62,16 @@ class FetchSessionsTest {
 
         assertEquals(
                 ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
-                FetchScope.of(fetch(second, 1, 5), VERSION, sessions, 0).error());
-        assertNull(sessions.find(second), "It has grown too large");
+                FetchScope.of(fetch(second, 1, 5), VERSION, CONSUMER, sessions, 0)
+                        .error());
+        assertNull(sessions.find(second, CONSUMER), "It has grown too large");
         var smaller = fetch(first, 1, 0)
                 .forgottenTopicsData(List.of(new ForgottenTopic()
                         .topic("t")
                         .partitions(IntStream.range(0, 4).boxed().toList())));
         assertEquals(
-                ErrorCode.NONE, FetchScope.of(smaller, VERSION, sessions, 0).error());
+                ErrorCode.NONE,
+                FetchScope.of(smaller, VERSION, CONSUMER, sessions, 0).error());
         assertNotEquals(FetchSessions.NONE, create(8, 0));
         assertNotEquals(FetchSessions.NONE, create(2, 200_000), "An unused session makes room");
     }
@@ -82,7 +84,7 @@ class FetchSessionsTest {
         assertNotEquals(FetchSessions.NONE, id);
         assertEquals(
                 ErrorCode.NONE,
-                FetchScope.of(fetch(id, 1, FOLLOWER_PARTITIONS), VERSION, sessions, 0)
+                FetchScope.of(fetch(id, 1, FOLLOWER_PARTITIONS), VERSION, CONSUMER, sessions, 0)
                         .error());
 
         assertEquals(FetchSessions.NONE, create(sessions, follower(3), 1, 0), "There is no such broker");
@@ -99,9 +101,25 @@ class FetchSessionsTest {
         int id = create(sessions, follower(FOLLOWER), 1, 0);
         assertNotEquals(FetchSessions.NONE, id);
         long laterMs = 121_000;
-        FetchScope.of(fetch(id, 1, 0), VERSION, sessions, laterMs);
+        FetchScope.of(fetch(id, 1, 0), VERSION, CONSUMER, sessions, laterMs);
         create(sessions, CONSUMER, 5, laterMs);
         create(sessions, CONSUMER, 6, laterMs);
-        assertNotNull(sessions.find(id));
+        assertNotNull(sessions.find(id, CONSUMER));
+    }
+
+    @Test
+    void anotherPrincipalCanNeitherUseNorEndASession() {
+        var other = new Fetcher(-1, -1, true, "", ReadIsolation.HIGH_WATERMARK, "User:bob");
+        int id = sessions.create(
+                FetchScope.of(fetch(0, 0, 1), VERSION, CONSUMER, sessions, 0).targets(), false, CONSUMER, 0);
+
+        assertEquals(
+                ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
+                FetchScope.of(fetch(id, 1, 1), VERSION, other, sessions, 0).error());
+        FetchScope.of(fetch(id, -1, 1), VERSION, other, sessions, 0);
+
+        assertEquals(
+                ErrorCode.NONE,
+                FetchScope.of(fetch(id, 1, 1), VERSION, CONSUMER, sessions, 0).error());
     }
 }

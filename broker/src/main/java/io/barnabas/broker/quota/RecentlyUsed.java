@@ -1,0 +1,31 @@
+package io.barnabas.broker.quota;
+
+import java.util.LinkedHashMap;
+import java.util.function.Supplier;
+
+/** A map for keys that strangers choose. When it is full, it forgets the key that was used longest ago. Any thread. */
+final class RecentlyUsed<K, V> {
+    static final int MAX_KEYS = 10_000;
+
+    private final LinkedHashMap<K, V> values = new LinkedHashMap<>(16, 0.75f, true);
+
+    synchronized V get(K key, Supplier<V> fresh) {
+        var value = values.get(key);
+        if (value == null) {
+            if (values.size() >= MAX_KEYS) {
+                values.remove(values.keySet().iterator().next());
+            }
+            value = fresh.get();
+            values.put(key, value);
+        }
+        return value;
+    }
+
+    synchronized int size() {
+        return values.size();
+    }
+
+    synchronized void clear() {
+        values.clear();
+    }
+}

@@ -1,0 +1,104 @@
+package io.barnabas.broker.quota;
+
+import java.math.BigDecimal;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+import io.barnabas.broker.telemetry.Telemetry;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shows throttling in the metrics, whose labels name no client, and warns of quotas that were probably set too low by
+ * mistake. Any thread.
+ */
+final class ThrottleReport {
+    private static final Logger LOG = LoggerFactory.getLogger(ThrottleReport.class);
+    private static final int LONG_PAUSE_MS = 60_000;
+    private static final long BETWEEN_WARNINGS_MS = 10_000;
+    private static final int MAX_NAME_CHARS = 100;
+
+    private final Map<QuotaType, LongAdder> requests = new EnumMap<>(QuotaType.class);
+    private final Map<QuotaType, LongAdder> milliseconds = new EnumMap<>(QuotaType.class);
+    private final LongSupplier nowMs;
+    private long warnedMs;
+
+    ThrottleReport(Telemetry telemetry, IntSupplier pausedConnections, LongSupplier nowMs) {
+        this.nowMs = nowMs;
+        warnedMs = nowMs.getAsLong() - BETWEEN_WARNINGS_MS;
+        for (var type : QuotaType.values()) {
+            requests.put(
+                    type,
+                    telemetry.counter(
+                            "barnabas_quota_throttled_requests_total",
+                            "Requests after which a client had to pause, by the quota that it exceeded",
+                            "quota",
+                            type.key()));
+            milliseconds.put(
+                    type,
+                    telemetry.counter(
+                            "barnabas_quota_throttle_milliseconds_total",
+                            "The sum of the throttle times that clients were given",
+                            "quota",
+                            type.key()));
+        }
+        telemetry.gauge(
+                "barnabas_quota_paused_connections",
+                "Connections that are not served now because of a quota",
+                pausedConnections::getAsInt);
+    }
+
+    void throttled(Pause pause) {
+        requests.get(pause.type()).increment();
+        milliseconds.get(pause.type()).add(pause.ms());
+        if (pause.ms() > LONG_PAUSE_MS && Double.isFinite(pause.limit()) && isWarningDue()) {
+            LOG.warn(
+                    "{} must pause for {} s because of {}. If this quota is a mistake, change it and restart the client: a"
+                            + " Java client keeps the pause even when the quota is lifted",
+                    client(pause),
+                    pause.ms() / 1_000,
+                    quota(pause));
+        }
+    }
+
+    /** Reports a response to a consumer that is over the quota even after any pause. */
+    void neverFits(Pause pause, int bytes) {
+        if (isWarningDue()) {
+            LOG.warn(
+                    "{} gets no records: the next response has {} bytes, which is more than {} allows in all quota"
+                            + " windows together. Raise the quota. A Java client keeps its pause of {} s unless it is"
+                            + " restarted",
+                    client(pause),
+                    bytes,
+                    quota(pause),
+                    pause.ms() / 1_000);
+        }
+    }
+
+    private synchronized boolean isWarningDue() {
+        long now = nowMs.getAsLong();
+        if (now - warnedMs < BETWEEN_WARNINGS_MS) {
+            return false;
+        }
+        warnedMs = now;
+        return true;
+    }
+
+    private static String client(Pause pause) {
+        return "The client " + printable(pause.clientId()) + " of the user " + printable(pause.user());
+    }
+
+    private static String quota(Pause pause) {
+        return pause.type().key() + "="
+                + BigDecimal.valueOf(pause.limit()).stripTrailingZeros().toPlainString();
+    }
+
+    /** A client's text must neither forge log lines nor fill the log. */
+    private static String printable(String name) {
+        var shown = name.length() > MAX_NAME_CHARS ? name.substring(0, MAX_NAME_CHARS) + "…" : name;
+        return '"' + shown.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?") + '"';
+    }
+}
