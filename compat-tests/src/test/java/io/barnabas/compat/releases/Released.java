@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.FolderLock;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.programs.Outcome;
 
@@ -52,8 +53,10 @@ enum Released {
 
     synchronized Build build() throws IOException, InterruptedException {
         var kept = KEPT.resolve(label);
-        if (!Files.isDirectory(kept)) {
-            buildInto(kept);
+        try (var lock = FolderLock.take(KEPT)) {
+            if (!Files.isDirectory(kept)) {
+                buildInto(kept);
+            }
         }
         return new Build(kept.resolve("distribution"), kept.resolve("junit-classes"));
     }

@@ -240,6 +240,9 @@ public final class JRaftQuorum implements Quorum {
                     + " metadata.log.dir, or the option --data of `bin/barnabas start`.");
         }
         DurableFiles.makeDirectory(snapshotDirectory);
+        // Earlier releases left their files readable for everybody, and so does JRaft when it copies a snapshot.
+        OwnerOnly.restrict(snapshotDirectory);
+        OwnerOnly.restrict(logDirectory);
         if (FileRaftLog.existsIn(logDirectory)
                 && !Files.exists(config.directory().resolve(VoteFile.NAME))) {
             throw new RaftLogCorruptException("The file " + VoteFile.NAME + " is missing in " + config.directory()

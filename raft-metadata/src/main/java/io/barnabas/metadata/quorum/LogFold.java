@@ -263,8 +263,10 @@ final class LogFold implements StateMachine {
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
         return callListener(() -> {
-            listener.loadSnapshot(SnapshotFile.read(Path.of(reader.getPath(), SnapshotFile.NAME))
-                    .iterator());
+            var file = Path.of(reader.getPath(), SnapshotFile.NAME);
+            // JRaft has created the file if the snapshot came from the leader.
+            OwnerOnly.restrict(file);
+            listener.loadSnapshot(SnapshotFile.read(file).iterator());
             passedIndex = reader.load().getLastIncludedIndex();
             schedule.snapshotTaken();
         });

@@ -91,7 +91,7 @@ class MetadataSpace implements AutoCloseable {
 
     /** Opens a file; overridden by tests. */
     FileChannel channel(Path path, OpenOption... options) throws IOException {
-        return FileChannel.open(path, options);
+        return OwnerOnly.open(path, options);
     }
 
     /** Free bytes for an unprivileged user; overridden by tests. */

@@ -28,7 +28,7 @@ final class SnapshotFile {
     private SnapshotFile() {}
 
     static void write(Path file, Iterator<byte[]> pieces) throws IOException {
-        try (var channel = FileChannel.open(
+        try (var channel = OwnerOnly.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             write(channel, ByteBuffer.allocate(Long.BYTES).putLong(MAGIC));
             while (pieces.hasNext()) {

@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.controlplane.quorum.KafkaSecrets;
 import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.metadata.StoredMetadata;
@@ -87,6 +88,7 @@ public final class Adoption implements Closeable {
         for (var directory : config.logDirs()) {
             MetadataPosition.forget(new RealDisk(), directory);
         }
+        new KafkaSecrets(folders).restrict();
         folders.lockOutKafka();
     }
 

@@ -4,21 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.EffectiveKeys;
+import io.barnabas.broker.config.UnenforcedSecurity;
 import io.barnabas.broker.text.Size;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
-import io.barnabas.protocol.metadata.AccessControlEntryRecord;
-import io.barnabas.protocol.metadata.ClientQuotaRecord;
-import io.barnabas.protocol.metadata.DelegationTokenRecord;
-import io.barnabas.protocol.metadata.UserScramCredentialRecord;
-import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.segment.SegmentNames;
 
 /**
@@ -28,13 +20,6 @@ import io.barnabas.storage.segment.SegmentNames;
  * @param differences what the cluster uses and Barnabas does not have, or does differently
  */
 public record AdoptionReport(List<String> contents, List<String> differences) {
-    /** Records that are kept and have no effect, with the name that an operator knows. */
-    private static final Map<Class<? extends ApiMessage>, String> WITHOUT_EFFECT = Map.of(
-            AccessControlEntryRecord.class, "ACLs",
-            ClientQuotaRecord.class, "client quotas",
-            DelegationTokenRecord.class, "delegation tokens",
-            UserScramCredentialRecord.class, "SCRAM credentials of users");
-
     private static final String IGNORED = " will be ignored, as in Apache Kafka 4, which has no such config.";
     private static final String SHARE_GROUPS = "__share_group_state";
 
@@ -57,21 +42,34 @@ public record AdoptionReport(List<String> contents, List<String> differences) {
             }
         }
         var configured = image.configs().names(ResourceType.TOPIC).size();
-        return List.of(
+        var lines = new ArrayList<>(List.of(
                 "topics (" + image.topics().size() + ") with their ids, partitions (" + partitions + ") and records ("
                         + new Size(bytes) + ")",
                 "configs of topics (" + configured + "), brokers and groups",
-                "consumer groups with their offsets, transactional ids, and the sequence numbers of producers");
+                "consumer groups with their offsets, transactional ids, and the sequence numbers of producers"));
+        addIfAny(lines, "SCRAM users", image.scram().users().size());
+        addIfAny(lines, "ACLs", image.acls().size());
+        addIfAny(
+                lines,
+                "users, clients and addresses with quotas",
+                image.clientQuotas().all().size());
+        addIfAny(lines, "delegation tokens", image.tokens().all().size());
+        return lines;
+    }
+
+    private static void addIfAny(List<String> lines, String things, int count) {
+        if (count > 0) {
+            lines.add(things + " (" + count + ")");
+        }
     }
 
     private static List<String> differences(BrokerConfig config, MetadataImage image) {
         var lines = new ArrayList<String>();
-        Map<String, Long> kept = image.records()
-                .map(record -> WITHOUT_EFFECT.get(record.getClass()))
-                .filter(name -> name != null)
-                .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
-        kept.forEach((name, count) -> lines.add(
-                name + " (" + count + ") are kept, but have no effect in this version. A hand-back returns them."));
+        if (!image.acls().isEmpty() && !config.enforcesAcls()) {
+            lines.add(
+                    "ACLs (" + image.acls().size() + ") are kept, but have no effect with this configuration: they need"
+                            + " authorizer.class.name, without " + UnenforcedSecurity.ACCEPTED + ".");
+        }
         if (image.topics().byName(SHARE_GROUPS) != null) {
             lines.add("Share groups are kept, but do not work in this version.");
         }

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.ConfigTable;
+import io.barnabas.broker.controlplane.quorum.KafkaSecrets;
 import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.broker.format.DirectoryIdentity;
@@ -117,6 +118,7 @@ public final class HandBack implements Closeable {
     /** Hands the data back. Precondition: there are no {@link #obstacles}. */
     public void run(long nowMs) throws IOException {
         folders.emptyKafkas();
+        new KafkaSecrets(folders).restrict();
         // Apache Kafka uses offsets of the metadata log as broker epochs, and these must always increase.
         long endOffset = image.index();
         for (var broker : image.cluster().brokers()) {

@@ -7,6 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.barnabas.metadata.quorum.OwnerOnly;
 import io.barnabas.protocol.message.KRaftVersionRecord;
 import io.barnabas.protocol.message.SnapshotFooterRecord;
 import io.barnabas.protocol.message.SnapshotHeaderRecord;
@@ -45,7 +46,7 @@ record KafkaSnapshot(long endOffset, int epoch, int metadataVersion, VotersRecor
         var digits = Integer.toString(epoch);
         var suffix = "-" + "0".repeat(EPOCH_DIGITS - digits.length()) + digits + ".checkpoint";
         var file = folder.resolve(SegmentNames.name(endOffset, suffix));
-        try (var channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (var channel = OwnerOnly.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             var batch = batch(0).control();
             append(
                     batch,

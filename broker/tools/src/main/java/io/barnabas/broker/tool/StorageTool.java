@@ -15,6 +15,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
+import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.DirectoryIdentity;
@@ -25,6 +26,7 @@ import io.barnabas.broker.tool.terminal.Subcommands.Mistake;
 import io.barnabas.broker.tool.terminal.Subcommands.Parsed;
 import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import io.barnabas.storage.checkpoint.MetaProperties;
 import joptsimple.OptionParser;
 
@@ -49,6 +51,8 @@ public final class StorageTool {
     private static final String ELR = "eligible.leader.replicas.version";
     /** KIP-966 needs partition records with these replicas. */
     private static final int LEVEL_WITH_ELR = 23;
+
+    private static final int LEVEL_WITH_SCRAM = 11;
 
     /** Ends a command with one sentence and exit code 1. */
     static final class Refusal extends RuntimeException {
@@ -111,7 +115,12 @@ public final class StorageTool {
         declareRelease(parser);
         declareFeature(parser);
         declare(parser, "cluster-id", "t", "ID", "the id of the cluster");
-        declare(parser, "add-scram", "S", "CREDENTIAL", "is refused, because the broker has no SASL");
+        declare(
+                parser,
+                "add-scram",
+                "S",
+                "CREDENTIAL",
+                "a first user: SCRAM-SHA-256=[name=USER,password=PASSWORD]; may be given several times");
         declare(parser, "initial-controllers", "I", "LIST", "the first voters: ID@HOST:PORT:DIRECTORY_ID,...");
         parser.acceptsAll(List.of("ignore-formatted", "g"), "skips directories that are formatted");
         parser.acceptsAll(List.of("standalone", "s"), "makes this controller the only voter of a new cluster");
@@ -195,9 +204,7 @@ public final class StorageTool {
         var config = config(arguments);
         checkQuorumOptions(arguments, config);
         var features = features(arguments);
-        if (arguments.has("add-scram")) {
-            throw new Refusal("SCRAM credentials cannot be added, because this version does not support SASL.");
-        }
+        var users = users(arguments, features);
         var initial = arguments.last("initial-controllers").map(StorageTool::initialControllers);
         var directoryIdOfMetadata =
                 initial.map(controllers -> directoryId(controllers, config)).orElse(null);
@@ -225,6 +232,7 @@ public final class StorageTool {
             if (empty.contains(config.metadataLogDir())) {
                 writeVoters(arguments, config, initial.orElse(Map.of()));
                 writeFeatures(config, features);
+                writeUsers(config, users);
             }
             for (var dir : empty) {
                 var ofMetadata = dir.equals(config.metadataLogDir());
@@ -332,6 +340,22 @@ public final class StorageTool {
         }
         try {
             InitialFeatures.write(config, levels);
+        } catch (IOException e) {
+            throw new Refusal(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
+        }
+    }
+
+    private static List<UserScramCredentialRecord> users(Parsed arguments, Map<String, Short> features) {
+        if (arguments.has("add-scram") && features.get("metadata.version") < LEVEL_WITH_SCRAM) {
+            throw new Refusal("SCRAM is only supported in metadata.version 3.5-IV2 or later.");
+        }
+        return arguments.all("add-scram").stream().map(ScramArgument::parse).toList();
+    }
+
+    /** A node that is only a broker gets the users from the controllers. */
+    private static void writeUsers(BrokerConfig config, List<UserScramCredentialRecord> users) {
+        try {
+            InitialUsers.write(config, config.isController() ? users : List.of());
         } catch (IOException e) {
             throw new Refusal(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
         }

@@ -1,0 +1,32 @@
+package io.barnabas.broker.controlplane.quorum;
+
+import java.io.IOException;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.security.token.TokenSecret;
+import io.barnabas.metadata.MetadataNode;
+
+/** Prepares what a voter needs for users and delegation tokens before it starts. */
+final class VoterSecurity {
+    private VoterSecurity() {}
+
+    /** Returns the node. */
+    static MetadataNode prepare(MetadataNode node, BrokerConfig config) throws IOException {
+        var folders = new MetadataFolders(config.metadataLogDir());
+        var ofKafka = new KafkaSecrets(folders);
+        ofKafka.restrict();
+        var users = InitialUsers.read(config);
+        if (users.isEmpty() && !folders.isOursInUse()) {
+            users = ofKafka.initialUsers();
+            // The quorum may form only after a restart, when our folder is in use.
+            InitialUsers.write(config, users);
+        }
+        node.controller().beginWith(users);
+        if (TokenSecret.of(config) != null) {
+            node.controller()
+                    .sweepTokens(
+                            config.longValue("delegation.token.expiry.check.interval.ms"), System::currentTimeMillis);
+        }
+        return node;
+    }
+}
