@@ -6,12 +6,14 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
 import io.barnabas.junit.bridge.Nodes;
+import io.barnabas.junit.bridge.Users;
 
 /**
  * One or more brokers in this JVM, on free ports of the loopback address, with their data in a temporary folder.
@@ -23,12 +25,14 @@ public final class Barnabas implements AutoCloseable {
 
     private final Path folder;
     private final Nodes nodes;
+    private final Users users;
 
-    private Barnabas(int count, Map<String, String> config) throws IOException {
+    private Barnabas(int count, Map<String, String> config, Users users) throws IOException {
+        this.users = users;
         ProjectLog.quieten();
         folder = Files.createTempDirectory("barnabas-" + ProcessHandle.current().pid() + "-");
         try {
-            nodes = BrokerLoader.starter().start(folder, count, config, ProjectLog::named);
+            nodes = BrokerLoader.starter().start(folder, count, config, users, ProjectLog::named);
         } catch (IOException | RuntimeException | Error e) {
             deleteFolder();
             throw e;
@@ -60,11 +64,27 @@ public final class Barnabas implements AutoCloseable {
      * @param config keys of a Kafka server.properties, for all nodes
      */
     public static Barnabas start(int nodes, Map<String, String> config) {
+        return start(nodes, config, Users.NONE);
+    }
+
+    /**
+     * Starts a cluster at which clients log in with SASL_PLAINTEXT, and PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. Returns
+     * once all brokers know the users and the ACLs.
+     *
+     * @param passwords by user
+     * @param acls such as {@code "allow alice producer topic:orders"}; without any, each user may do everything
+     */
+    public static Barnabas start(
+            int nodes, Map<String, String> config, Map<String, String> passwords, List<String> acls) {
+        return start(nodes, config, new Users(passwords, acls));
+    }
+
+    static Barnabas start(int nodes, Map<String, String> config, Users users) {
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException("A cluster has 1 to " + MAX_NODES + " nodes, not " + nodes + ".");
         }
         try {
-            return new Barnabas(nodes, config);
+            return new Barnabas(nodes, config, users);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -73,6 +93,28 @@ public final class Barnabas implements AutoCloseable {
     /** The {@code bootstrap.servers} for clients: the addresses of all nodes, stopped ones too. */
     public String bootstrapServers() {
         return nodes().stream().map(this::address).collect(Collectors.joining(","));
+    }
+
+    /**
+     * The settings with which one of Kafka's Java clients logs in as a user. The caller may add to them.
+     *
+     * @throws IllegalArgumentException if there is no such user
+     */
+    public Map<String, Object> clientConfig(String user) {
+        var jaas = users.jaasOf(user);
+        var config = new HashMap<String, Object>();
+        config.put("bootstrap.servers", bootstrapServers());
+        if (users.isSecured()) {
+            config.put("security.protocol", "SASL_PLAINTEXT");
+            config.put("sasl.mechanism", "PLAIN");
+            config.put("sasl.jaas.config", jaas);
+        }
+        return config;
+    }
+
+    /** The settings of a Java client that may do everything, with or without users. The caller may add to them. */
+    public Map<String, Object> adminConfig() {
+        return clientConfig(Users.ADMIN);
     }
 
     /** The ids of all nodes, in ascending order. They begin at 1. */

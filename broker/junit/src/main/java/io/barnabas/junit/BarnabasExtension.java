@@ -3,10 +3,12 @@ package io.barnabas.junit;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
+import io.barnabas.junit.bridge.Users;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -30,14 +32,16 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
     private final boolean shared;
     private final int nodes;
     private final Map<String, String> config;
+    private final Users users;
     private volatile Barnabas running;
 
     /** For {@link WithBarnabas}. */
     public BarnabasExtension() {
-        this(false, 1, Map.of());
+        this(false, 1, Map.of(), Users.NONE);
     }
 
-    private BarnabasExtension(boolean shared, int nodes, Map<String, String> config) {
+    private BarnabasExtension(boolean shared, int nodes, Map<String, String> config, Users users) {
+        this.users = users;
         this.shared = shared;
         this.nodes = nodes;
         this.config = config;
@@ -50,19 +54,32 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
 
     /** One broker for all test classes of this JVM that ask for a shared one with the same configuration. */
     public static BarnabasExtension shared() {
-        return new BarnabasExtension(true, 1, Map.of());
+        return new BarnabasExtension(true, 1, Map.of(), Users.NONE);
     }
 
     /** Returns a copy of this extension with one more key of a Kafka server.properties. */
     public BarnabasExtension with(String key, String value) {
         var more = new TreeMap<>(config);
         more.put(key, value);
-        return new BarnabasExtension(shared, nodes, more);
+        return new BarnabasExtension(shared, nodes, more, users);
     }
 
     /** Returns a copy of this extension that starts the given number of brokers, from 1 to 9. */
     public BarnabasExtension nodes(int count) {
-        return new BarnabasExtension(shared, count, config);
+        return new BarnabasExtension(shared, count, config, users);
+    }
+
+    /** Returns a copy of this extension with one more user. All clients must then log in. */
+    public BarnabasExtension user(String name, String password) {
+        return new BarnabasExtension(shared, nodes, config, users.withUser(name, password));
+    }
+
+    /**
+     * Returns a copy of this extension with one more ACL, such as {@code "allow alice producer topic:orders"}. Users may
+     * then do only what the ACLs allow.
+     */
+    public BarnabasExtension acl(String words) {
+        return new BarnabasExtension(shared, nodes, config, users.withAcl(words));
     }
 
     /** The {@code bootstrap.servers} for clients. */
@@ -93,7 +110,10 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         boolean isShared = wanted.map(WithBarnabas::shared).orElse(shared);
         var keys = wanted.map(annotation -> parse(annotation.value())).orElse(config);
         var store = (isShared ? context.getRoot() : context).getStore(NAMESPACE);
-        var setup = new Setup(wanted.map(WithBarnabas::nodes).orElse(nodes), keys);
+        var setup = new Setup(
+                wanted.map(WithBarnabas::nodes).orElse(nodes),
+                keys,
+                wanted.map(BarnabasExtension::usersOf).orElse(users));
         var cluster = store.getOrComputeIfAbsent(isShared ? setup : this, key -> new Running(setup), Running.class);
         context.getStore(NAMESPACE).getOrComputeIfAbsent(cluster, key -> cluster.use());
         running = cluster.barnabas;
@@ -101,6 +121,18 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
 
     private static boolean isNested(ExtensionContext context) {
         return context.getParent().flatMap(ExtensionContext::getTestClass).isPresent();
+    }
+
+    private static Users usersOf(WithBarnabas annotation) {
+        var users = new Users(Map.of(), List.of(annotation.acls()));
+        for (var user : annotation.users()) {
+            var parts = user.split(":", 2);
+            if (parts.length < 2) {
+                throw new ExtensionConfigurationException("Each of the users of @WithBarnabas must be NAME:PASSWORD.");
+            }
+            users = users.withUser(parts[0], parts[1]);
+        }
+        return users;
     }
 
     private static Map<String, String> parse(String[] lines) {
@@ -125,7 +157,7 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         return cluster();
     }
 
-    private record Setup(int nodes, Map<String, String> config) {}
+    private record Setup(int nodes, Map<String, String> config, Users users) {}
 
     /**
      * JUnit closes this object together with the context that stores it. JUnit before 5.13 closes only a
@@ -142,7 +174,7 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         private int classes;
 
         Running(Setup setup) {
-            barnabas = Barnabas.start(setup.nodes(), setup.config());
+            barnabas = Barnabas.start(setup.nodes(), setup.config(), setup.users());
         }
 
         /** Restarts the nodes that earlier classes have stopped, unless another class is still running. */

@@ -22,4 +22,10 @@ public @interface WithBarnabas {
 
     /** The number of brokers, from 1 to 9. */
     int nodes() default 1;
+
+    /** Users in the form {@code "NAME:PASSWORD"}. With any, all clients must log in: see {@link Barnabas#clientConfig}. */
+    String[] users() default {};
+
+    /** ACLs such as {@code "allow alice producer topic:orders"}. Without any, each user may do everything. */
+    String[] acls() default {};
 }

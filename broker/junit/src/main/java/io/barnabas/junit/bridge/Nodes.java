@@ -27,6 +27,7 @@ public interface Nodes {
     /** The entrance to the broker's class loader. */
     interface Starter {
         /** Starts a cluster with its data in the folder. If that fails, nothing is left running. */
-        Nodes start(Path folder, int count, Map<String, String> config, Function<String, Log> logs) throws IOException;
+        Nodes start(Path folder, int count, Map<String, String> config, Users users, Function<String, Log> logs)
+                throws IOException;
     }
 }

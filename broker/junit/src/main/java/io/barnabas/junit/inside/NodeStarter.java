@@ -8,18 +8,20 @@ import java.util.function.Function;
 
 import io.barnabas.junit.bridge.Log;
 import io.barnabas.junit.bridge.Nodes;
+import io.barnabas.junit.bridge.Users;
 import io.barnabas.protocol.NativeLibraries;
 import org.slf4j.LoggerFactory;
 
 /** Prepares the broker's libraries, and starts a cluster. */
 public final class NodeStarter implements Nodes.Starter {
     @Override
-    public Nodes start(Path folder, int count, Map<String, String> config, Function<String, Log> logs)
+    public Nodes start(Path folder, int count, Map<String, String> config, Users users, Function<String, Log> logs)
             throws IOException {
         prepare(logs);
+        var security = new Security(users);
         var ports = new ReservedPorts();
         try {
-            return RunningNodes.start(Layout.of(folder, count, config, ports), ports);
+            return RunningNodes.start(Layout.of(folder, count, security.addTo(config), ports), security, ports);
         } catch (IOException | RuntimeException | Error e) {
             ports.close();
             throw e;

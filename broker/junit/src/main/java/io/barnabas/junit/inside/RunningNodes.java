@@ -23,16 +23,24 @@ final class RunningNodes implements Nodes {
         views = new Views(brokers);
     }
 
-    static Nodes start(Layout layout, ReservedPorts ports) {
+    static Nodes start(Layout layout, Security security, ReservedPorts ports) {
         var nodes = new RunningNodes(layout, ports);
         try {
             inParallel(nodes.controllers, Node::start);
             nodes.restartStopped();
+            if (security.isOn()) {
+                nodes.store(security);
+            }
             return nodes;
         } catch (RuntimeException | Error e) {
             nodes.close();
             throw e;
         }
+    }
+
+    private void store(Security security) {
+        inParallel(brokers.subList(0, 1), first -> security.storeAt(first.address()));
+        views.agreed();
     }
 
     @Override
