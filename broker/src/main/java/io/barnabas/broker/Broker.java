@@ -209,7 +209,13 @@ public final class Broker implements AutoCloseable {
 
     private void openAdminEndpoints(Telemetry telemetry) {
         if (!config.adminListeners().isEmpty()) {
-            parts.add(AdminEndpoints.open(config.adminListeners(), telemetry, status::healthz, status::readyz, status));
+            parts.add(AdminEndpoints.open(
+                    config.adminListeners(),
+                    security.ofAdminEndpoints(),
+                    telemetry,
+                    status::healthz,
+                    status::readyz,
+                    status));
         }
     }
 

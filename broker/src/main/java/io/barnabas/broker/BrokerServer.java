@@ -247,13 +247,15 @@ public final class BrokerServer implements AutoCloseable {
                 partitions(),
                 replicas.cluster(),
                 lifecycle,
-                () -> serving);
+                () -> serving,
+                !config.isSecured());
         AdminEndpoints.gauges(telemetry, partitions(), environment::connectionCount, () -> serving);
         replicas.registerMetrics();
         groups.registerMetrics();
         transactions.registerMetrics();
         var pages = new WebPageEntrance(
-                new GroupPages(groups.coordinator()), () -> Site.ofBroker(config, environment.advertisedListeners()));
+                new GroupPages(groups.coordinator()),
+                () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));
         status.started(health::healthz, health::readyz, pages);
     }
 

@@ -4,11 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 import io.barnabas.broker.admin.ControllerMetrics;
 import io.barnabas.broker.admin.NodeStatus;
@@ -136,8 +133,8 @@ final class ControllerServer implements ControlPlane {
         node.metadata().listen(security::apply);
         node.metadata().listen(cluster::apply);
         var self = new QuorumMember(config.kraftVersion(), identity.metadataDirId(), listeners.ofControllers(voters));
-        var watches =
-                parts.add(new NodeWatches(config, node, self, new LifelineConnections(threads, peerSettings), timer));
+        var watches = parts.add(new NodeWatches(
+                config, node, self, new LifelineConnections(threads, peerSettings, security.toBrokers()), timer));
         var handlers = ControllerHandlers.all(
                 config,
                 node.controller(),
@@ -204,7 +201,7 @@ final class ControllerServer implements ControlPlane {
                 node.metadata(),
                 node::lead,
                 clusterId,
-                () -> addresses(self),
+                listener -> addresses.ofVoters(self, node.voters(), listener),
                 timer,
                 parts.add(new DaemonThreads("metadata-feed", 1)));
         node.onLead(feed::leadChanged);
@@ -215,6 +212,7 @@ final class ControllerServer implements ControlPlane {
                 config.kraftVersion(),
                 config.controllerListenerNames().get(0),
                 () -> addresses(self),
+                config::securityProtocol,
                 timer);
         var handlers = new ArrayList<Handler<?>>();
         handlers.add(new MetadataFeedHandler(feed::ask));
@@ -229,13 +227,8 @@ final class ControllerServer implements ControlPlane {
 
     /** The addresses at which other nodes connect to the controllers. */
     private SortedMap<Integer, HostPort> addresses(QuorumMember self) {
-        var all = new TreeMap<Integer, HostPort>();
-        self.controllers(node.voters(), node.metadata().image()).forEach((id, known) -> known.stream()
-                .findFirst()
-                .map(listener -> new HostPort(listener.host(), listener.port()))
-                .or(() -> Optional.ofNullable(addresses.apply(id)))
-                .ifPresent(address -> all.put(id, address)));
-        return all;
+        return addresses.ofVoters(
+                self, node.voters(), config.controllerListenerNames().get(0));
     }
 
     private boolean isWithoutLeader() {
@@ -284,24 +277,13 @@ final class ControllerServer implements ControlPlane {
 
     /** Answers the admin endpoints of a node without a broker. Precondition: {@link #start} has returned. */
     void reportTo(NodeStatus status) {
-        var pages = new WebPageEntrance((path, query) -> null, () -> Site.ofController(config, this::brokers));
+        var pages = new WebPageEntrance((path, query) -> null, () -> Site.ofController(config, node.metadata()::image));
         status.started(
                 () -> CheckResult.pass("ok"),
                 () -> isWithoutLeader() && follower.leaderId() == MetadataNode.Lead.NOBODY
                         ? CheckResult.fail("No controller is active.")
                         : CheckResult.pass("ready"),
                 pages);
-    }
-
-    /** The addresses at which other brokers connect to the running brokers. */
-    private List<HostPort> brokers() {
-        var cluster = node.metadata().image().cluster();
-        return cluster.brokers().stream()
-                .filter(broker -> cluster.isActive(broker.id()))
-                .map(broker -> broker.listeners().get(config.interBrokerListenerName()))
-                .filter(Objects::nonNull)
-                .map(listener -> new HostPort(listener.host(), listener.port()))
-                .toList();
     }
 
     @Override

@@ -1,16 +1,21 @@
 package io.barnabas.broker;
 
+import java.util.Optional;
+
 import io.barnabas.broker.client.security.SettingsException;
+import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.network.Guards;
 import io.barnabas.broker.network.peer.PeerSecurity;
+import io.barnabas.broker.network.tls.AdminTls;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.quota.Quotas;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.security.acl.Acls;
 import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.telemetry.Protection;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.metadata.image.MetadataChange;
@@ -21,6 +26,8 @@ final class NodeSecurity implements AutoCloseable {
     private final StartedParts parts = new StartedParts();
     private final NodeConfig nodeConfig;
     private final Guards guards;
+    private final Optional<AdminTls> adminTls;
+    private final Optional<String> metricsToken;
     private final Acls acls;
     private final PeerSecurity toBrokers;
     private final PeerSecurity toControllers;
@@ -28,10 +35,14 @@ final class NodeSecurity implements AutoCloseable {
     /** @throws ConfigException if the settings cannot be used */
     NodeSecurity(BrokerConfig config, Telemetry telemetry, Clock clock) {
         nodeConfig = new NodeConfig(config);
+        metricsToken = config.metricsToken();
         try {
-            var tls = parts.add(NodeTls.of(config, telemetry, clock));
+            var tls = parts.add(NodeTls.start(config, telemetry, clock::nowMs));
             var logins = parts.add(Logins.of(config, telemetry, clock));
             guards = new Guards(tls, logins, Quotas.of(config, telemetry, clock));
+            adminTls = config.adminListeners().stream().anyMatch(AdminListener::usesTls)
+                    ? Optional.of(parts.add(new AdminTls(config, telemetry, clock::nowMs)))
+                    : Optional.empty();
             acls = Acls.of(config, telemetry, clock);
             toBrokers = config.isBroker() ? parts.add(PeerSecurity.toBrokers(config, tls)) : PeerSecurity.NONE;
             toControllers = parts.add(PeerSecurity.toControllers(config, tls));
@@ -47,6 +58,10 @@ final class NodeSecurity implements AutoCloseable {
 
     Authorizer authorizer() {
         return acls.authorizer();
+    }
+
+    Protection ofAdminEndpoints() {
+        return new Protection(adminTls.map(AdminTls::context), metricsToken);
     }
 
     PeerSecurity toBrokers() {
@@ -65,6 +80,7 @@ final class NodeSecurity implements AutoCloseable {
         if (!change.configs(ConfigsImage.ResourceType.BROKER).isEmpty()) {
             var current = nodeConfig.at(change.after());
             guards.tls().reconfigure(current);
+            adminTls.ifPresent(tls -> tls.reconfigure(current));
             guards.quotas().reconfigure(current);
         }
     }

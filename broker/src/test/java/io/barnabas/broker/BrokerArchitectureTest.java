@@ -146,6 +146,7 @@ class BrokerArchitectureTest {
      *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code ExchangeThreads}, {@code
      *       LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
      *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code HostNames}: a simulation replaces them
+     *   <li>{@code TlsThreads}: a simulation has no TLS
      * </ul>
      */
     @Test
@@ -161,7 +162,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|WheelTimer|RequestThreads|HostNames)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|WheelTimer|RequestThreads|HostNames|TlsThreads)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

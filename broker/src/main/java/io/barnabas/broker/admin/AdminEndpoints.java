@@ -3,6 +3,7 @@ package io.barnabas.broker.admin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -13,6 +14,7 @@ import io.barnabas.broker.network.ListenFailure;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
+import io.barnabas.broker.telemetry.Protection;
 import io.barnabas.broker.telemetry.Telemetry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,7 @@ public final class AdminEndpoints implements AutoCloseable {
     private static final int STATE_RUNNING = 3;
     private static final int STATE_STOPPING = 6;
 
+    private final Protection protection;
     private final Telemetry telemetry;
     private final Supplier<CheckResult> healthz;
     private final Supplier<CheckResult> readyz;
@@ -33,10 +36,12 @@ public final class AdminEndpoints implements AutoCloseable {
     private final CompletableFuture<Void> opening = new CompletableFuture<>();
 
     private AdminEndpoints(
+            Protection protection,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
             AdminEndpoint.Pages pages) {
+        this.protection = protection;
         this.telemetry = telemetry;
         this.healthz = healthz;
         this.readyz = readyz;
@@ -46,16 +51,18 @@ public final class AdminEndpoints implements AutoCloseable {
     /**
      * Opens the endpoints on a separate thread, so that clients do not wait until their classes are loaded.
      *
+     * @param protection its TLS counts for the listeners that ask for it
      * @param healthz see {@link Health#healthz}
      * @param readyz see {@link Health#readyz}
      */
     public static AdminEndpoints open(
             List<AdminListener> listeners,
+            Protection protection,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
             AdminEndpoint.Pages pages) {
-        var endpoints = new AdminEndpoints(telemetry, healthz, readyz, pages);
+        var endpoints = new AdminEndpoints(protection, telemetry, healthz, readyz, pages);
         var opener = new Thread(() -> endpoints.openAll(listeners), "admin-start");
         opener.setDaemon(true);
         opener.start();
@@ -96,7 +103,8 @@ public final class AdminEndpoints implements AutoCloseable {
     private void open(AdminListener listener) {
         var address = listener.address();
         try {
-            var endpoint = AdminEndpoint.open(address.host(), address.port(), telemetry, healthz, readyz, pages);
+            var own = listener.usesTls() ? protection : new Protection(Optional.empty(), protection.metricsToken());
+            var endpoint = AdminEndpoint.open(address.host(), address.port(), own, telemetry, healthz, readyz, pages);
             LOG.info("The web page, /metrics, /healthz and /readyz are at {}", listener.url(endpoint.port()));
             opened.add(endpoint);
         } catch (IOException e) {

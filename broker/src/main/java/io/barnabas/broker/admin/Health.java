@@ -25,6 +25,7 @@ import io.barnabas.storage.store.LogStore;
  *     all did
  * @param lostAtStart the log directories that were already offline when the broker began to serve clients
  * @param serving whether the broker serves clients
+ * @param namesTopics false on a secured node, because anybody may read the checks
  */
 public record Health(
         LongFunction<Optional<String>> silentThreads,
@@ -33,7 +34,8 @@ public record Health(
         Partitions partitions,
         Cluster cluster,
         BrokerLifecycle lifecycle,
-        BooleanSupplier serving) {
+        BooleanSupplier serving,
+        boolean namesTopics) {
     private static final long PROBE_MS = 2_000;
 
     /**
@@ -107,6 +109,7 @@ public record Health(
         }
         return missing == 0
                 ? Optional.empty()
-                : Optional.of(missing + " partitions are not loaded, such as " + first + "; see the log.");
+                : Optional.of(missing + " partitions are not loaded" + (namesTopics ? ", such as " + first : "")
+                        + "; see the log.");
     }
 }

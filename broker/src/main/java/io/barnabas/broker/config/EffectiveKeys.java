@@ -164,6 +164,8 @@ public final class EffectiveKeys {
             "ssl.keystore.password",
             "ssl.keystore.type",
             "ssl.principal.mapping.rules",
+            "ssl.provider",
+            "ssl.secure.random.implementation",
             "ssl.trustmanager.algorithm",
             "ssl.truststore.certificates",
             "ssl.truststore.location",

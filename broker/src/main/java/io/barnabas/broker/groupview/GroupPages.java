@@ -1,7 +1,5 @@
 package io.barnabas.broker.groupview;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 
 import io.barnabas.broker.client.RebalanceTables;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -26,11 +23,8 @@ import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
  * rebalances of one group. The pages are tables for people. Any thread; a call
  * waits for the workers.
  */
-public final class GroupPages implements AdminEndpoint.Pages {
+public final class GroupPages implements AdminEndpoint.Pages, GroupRoutes.Source {
     private static final long WAIT_MS = 5_000;
-    private static final String GROUPS = "/groups";
-    private static final String REBALANCES = "/rebalances";
-    private static final Pattern LIMIT = Pattern.compile("limit=(\\d{1,6})");
 
     private final GroupCoordinator groups;
 
@@ -40,31 +34,11 @@ public final class GroupPages implements AdminEndpoint.Pages {
 
     @Override
     public Answer page(String path, String query) {
-        if (path.equals(GROUPS)) {
-            int limit = limit(query);
-            return limit >= 1 && limit <= RebalanceTables.HIGHEST_LIMIT
-                    ? all(limit)
-                    : new Answer(
-                            400,
-                            "Use /groups?limit=N to show at most N groups, from 1 to " + RebalanceTables.HIGHEST_LIMIT
-                                    + ".");
-        }
-        boolean ofOne = path.startsWith(GROUPS + "/")
-                && path.endsWith(REBALANCES)
-                && path.length() > GROUPS.length() + 1 + REBALANCES.length();
-        return ofOne ? one(path.substring(GROUPS.length() + 1, path.length() - REBALANCES.length())) : null;
+        return GroupRoutes.page(path, query, this);
     }
 
-    /** The limit that the query asks for; 0 if the query is not valid. */
-    private static int limit(String query) {
-        if (query == null || query.isEmpty()) {
-            return RebalanceTables.DEFAULT_LIMIT;
-        }
-        var asked = LIMIT.matcher(query);
-        return asked.matches() ? Integer.parseInt(asked.group(1)) : 0;
-    }
-
-    private Answer all(int limit) {
+    @Override
+    public Answer all(int limit) {
         var asked = new TreeMap<Integer, CompletableFuture<Optional<List<ListedGroup>>>>();
         for (int partition : groups.partitions()) {
             asked.put(
@@ -100,13 +74,8 @@ public final class GroupPages implements AdminEndpoint.Pages {
         return loaded.contains(groups.partitionOf(groupId)) ? "gone" : "not loaded here";
     }
 
-    private Answer one(String escaped) {
-        String id;
-        try {
-            id = URLDecoder.decode(escaped.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            return new Answer(400, "The group id in the URL is not escaped correctly: " + e.getMessage());
-        }
+    @Override
+    public Answer one(String id) {
         var entries = groups.rebalances().of(id);
         return entries.isEmpty()
                 ? new Answer(404, RebalanceTables.noneSeen("This broker", id))

@@ -27,6 +27,7 @@ public final class AdminEndpoint implements AutoCloseable {
     private static final String BUSY = "Another page is still being created. Try again in a moment.";
 
     private final HttpServer server;
+    private final Protection protection;
     private final ExchangeThreads threads;
     private final Telemetry telemetry;
     private final Supplier<CheckResult> healthz;
@@ -71,18 +72,32 @@ public final class AdminEndpoint implements AutoCloseable {
 
     private AdminEndpoint(
             HttpServer server,
+            Protection protection,
             ExchangeThreads threads,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
             Pages pages) {
         this.server = server;
+        this.protection = protection;
         this.threads = threads;
         this.telemetry = telemetry;
         this.page = new MetricsPage(telemetry, System::nanoTime);
         this.healthz = healthz;
         this.readyz = readyz;
         this.pages = pages;
+    }
+
+    /** Opens an endpoint without TLS and without a token. */
+    public static AdminEndpoint open(
+            String host,
+            int port,
+            Telemetry telemetry,
+            Supplier<CheckResult> healthz,
+            Supplier<CheckResult> readyz,
+            Pages pages)
+            throws IOException {
+        return open(host, port, Protection.NONE, telemetry, healthz, readyz, pages);
     }
 
     /**
@@ -97,6 +112,7 @@ public final class AdminEndpoint implements AutoCloseable {
     public static AdminEndpoint open(
             String host,
             int port,
+            Protection protection,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
@@ -108,9 +124,9 @@ public final class AdminEndpoint implements AutoCloseable {
         // Without this setting, each response is delayed by 40 ms, until the client has acknowledged the headers.
         limit("sun.net.httpserver.nodelay", "true");
         var address = host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
-        var server = HttpServer.create(address, WAITING_CONNECTIONS);
+        var server = protection.listen(address, WAITING_CONNECTIONS);
         var threads = new ExchangeThreads();
-        var endpoint = new AdminEndpoint(server, threads, telemetry, healthz, readyz, pages);
+        var endpoint = new AdminEndpoint(server, protection, threads, telemetry, healthz, readyz, pages);
         server.createContext("/", endpoint::answer);
         server.setExecutor(threads);
         server.start();
@@ -193,6 +209,14 @@ public final class AdminEndpoint implements AutoCloseable {
     }
 
     private void metrics(HttpExchange exchange) throws IOException {
+        if (!protection.showsMetricsTo(exchange.getRequestHeaders().getFirst("Authorization"))) {
+            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
+            text(
+                    exchange,
+                    401,
+                    "Send the header \"Authorization: Bearer TOKEN\" with the value of admin.metrics.token.");
+            return;
+        }
         if (isHead(exchange)) {
             exchange.getResponseHeaders().set("Content-Type", METRICS);
             exchange.sendResponseHeaders(200, NO_BODY);

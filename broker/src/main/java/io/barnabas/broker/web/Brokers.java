@@ -13,7 +13,6 @@ import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroke
 import io.barnabas.protocol.message.DescribeLogDirsResponse;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
-import io.barnabas.protocol.message.NodeReportRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
 
 /** Reads the brokers with their log directories and their traffic. */
@@ -24,7 +23,7 @@ final class Brokers {
         DescribeClusterResponse described =
                 cluster.client().ask(new DescribeClusterRequest().includeFencedBrokers(true));
         var logDirs = cluster.logDirs();
-        Map<Integer, NodeReportResponse> reports = cluster.askBrokers(new NodeReportRequest());
+        Map<Integer, NodeReportResponse> reports = cluster.reports();
         List<Object> brokers = new ArrayList<>();
         described.brokers().stream()
                 .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
@@ -57,8 +56,13 @@ final class Brokers {
                 "clusterId", described.clusterId(),
                 "servedBy", parameters.nodeId(),
                 "controller", controller(cluster),
+                "restricted", logDirs.values().stream().anyMatch(Brokers::isRefused),
                 "recordsAreShown", parameters.recordsAreShown(),
                 "brokers", brokers);
+    }
+
+    private static boolean isRefused(DescribeLogDirsResponse response) {
+        return response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
     }
 
     private static Object logDir(DescribeLogDirsResponse.DescribeLogDirsResult dir) {
@@ -102,7 +106,7 @@ final class Brokers {
     /** Returns the counters of all brokers since their start. The page computes rates from two responses. */
     static Object traffic(Parameters parameters, ClusterReader cluster) {
         List<Object> nodes = new ArrayList<>();
-        cluster.<NodeReportResponse>askBrokers(new NodeReportRequest()).forEach((id, report) -> {
+        cluster.reports().forEach((id, report) -> {
             var topics = Answer.of();
             report.topics()
                     .forEach(topic ->

@@ -21,6 +21,8 @@ import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.message.NodeReportRequest;
+import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
@@ -65,6 +67,13 @@ final class ClusterReader implements AutoCloseable {
     @SuppressWarnings("unchecked")
     <R extends ApiMessage> Map<Integer, R> ask(Map<Integer, ? extends ApiMessage> requests) {
         return (Map<Integer, R>) topics.askAll(requests);
+    }
+
+    /** The reports of the brokers that answer, as far as the visitor may see them. */
+    Map<Integer, NodeReportResponse> reports() {
+        var reports = new TreeMap<>(this.<NodeReportResponse>askBrokers(new NodeReportRequest()));
+        reports.values().removeIf(report -> report.errorCode() != ErrorCode.NONE.code());
+        return reports;
     }
 
     /** The log directories of every broker that answers, with the partitions in them. */

@@ -8,6 +8,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
+import com.sun.net.httpserver.HttpExchange;
+
 /**
  * The host names that URLs of the page may contain. They prevent DNS rebinding: another web site could let its own name
  * point to this machine, and then read the page through the user's browser. In that case, the Host header contains the
@@ -42,5 +44,15 @@ final class HostNames {
         var name = host.group(1).toLowerCase(Locale.ROOT);
         // DNS rebinding needs a name, so IP addresses are safe.
         return IP_ADDRESS.matcher(name).matches() || names.contains(name);
+    }
+
+    /**
+     * Prometheus, health checks and proxies may use any name of this node, for example that of a Kubernetes service. Only
+     * browsers are exposed to DNS rebinding. They always send Accept-Language, which scripts can
+     * change but not remove, and those programs do not send it.
+     */
+    boolean isForeignToTexts(HttpExchange exchange) {
+        var headers = exchange.getRequestHeaders();
+        return headers.containsKey("Accept-Language") && !include(headers.getFirst("Host"));
     }
 }

@@ -16,7 +16,11 @@ public enum RecordReaders {
     private static final Pattern PROXY_HEADER =
             Pattern.compile("Via|Forwarded|X-Forwarded-.*|X-Real-Ip", Pattern.CASE_INSENSITIVE);
 
-    static RecordReaders of(BrokerConfig config) {
+    /** Where visitors log in, their ACLs decide, unless the operator has set the key. */
+    static RecordReaders of(BrokerConfig config, PageAccess access) {
+        if (!access.mechanisms().isEmpty() && !config.isSet("admin.page.records")) {
+            return ALL;
+        }
         return valueOf(config.text("admin.page.records").orElseThrow().toUpperCase(Locale.ROOT));
     }
 

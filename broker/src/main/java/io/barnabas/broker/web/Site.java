@@ -1,13 +1,16 @@
 package io.barnabas.broker.web;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.metadata.image.MetadataImage;
 
 /**
  * The node that serves the page, and how the page reaches the cluster.
@@ -21,14 +24,15 @@ public record Site(
         HostPort own,
         Supplier<List<HostPort>> brokers,
         List<String> hostNames,
-        RecordReaders recordReaders) {
-    private static final int CONNECT_MS = 1_000;
-    private static final int RETRY_MS = 2_000;
-    private static final int RESPONSE_MS = 5_000;
+        RecordReaders recordReaders,
+        PageAccess access) {
+    private static final Client.Limits LIMITS = new Client.Limits(1_000, 2_000, 5_000, Integer.MAX_VALUE);
 
     /** @param advertised the advertised listeners, with the ports that were really bound */
-    public static Site ofBroker(BrokerConfig config, List<Listener> advertised) {
-        var own = ownAddress(config, advertised);
+    public static Site ofBroker(BrokerConfig config, List<Listener> advertised, Supplier<MetadataImage> image) {
+        var listener = named(listenerName(config), advertised);
+        var own = ownAddress(named(listener.name(), config.brokerListeners()), listener);
+        var access = PageAccess.of(config, image).expecting(own, listener.host());
         return new Site(
                 config.nodeId(),
                 own,
@@ -36,31 +40,44 @@ public record Site(
                 Stream.concat(advertised.stream(), config.brokerListeners().stream())
                         .map(Listener::host)
                         .toList(),
-                RecordReaders.of(config));
+                RecordReaders.of(config, access),
+                access);
     }
 
-    /** @param brokers the addresses of the running brokers */
-    public static Site ofController(BrokerConfig config, Supplier<List<HostPort>> brokers) {
+    public static Site ofController(BrokerConfig config, Supplier<MetadataImage> image) {
+        var access = PageAccess.of(config, image);
+        var listenerName = listenerName(config);
         return new Site(
                 config.nodeId(),
                 null,
-                brokers,
+                () -> runningBrokers(image.get(), listenerName),
                 config.controllerListeners().stream().map(Listener::host).toList(),
-                RecordReaders.of(config));
+                RecordReaders.of(config, access),
+                access);
+    }
+
+    private static String listenerName(BrokerConfig config) {
+        return PageListener.of(config).map(PageListener::name).orElse(config.interBrokerListenerName());
+    }
+
+    private static List<HostPort> runningBrokers(MetadataImage image, String listenerName) {
+        var cluster = image.cluster();
+        return cluster.brokers().stream()
+                .filter(broker -> cluster.isActive(broker.id()))
+                .map(broker -> broker.listeners().get(listenerName))
+                .filter(Objects::nonNull)
+                .map(listener -> new HostPort(listener.host(), listener.port()))
+                .toList();
     }
 
     /**
-     * The address to which the inter-broker listener is bound. The advertised address may not work from here, for
-     * example if it is a port that a container publishes.
+     * The address to which the listener is bound. The advertised address may not work from here, for example if it is a
+     * port that a container publishes.
      */
-    private static HostPort ownAddress(BrokerConfig config, List<Listener> advertised) {
-        var bound = named(config.interBrokerListenerName(), config.brokerListeners());
+    private static HostPort ownAddress(Listener bound, Listener advertised) {
         boolean isEveryAddress = bound.host().matches("[0.]*|[0:]+");
         return new HostPort(
-                isEveryAddress ? "127.0.0.1" : bound.host(),
-                bound.port() != 0
-                        ? bound.port()
-                        : named(bound.name(), advertised).port());
+                isEveryAddress ? "127.0.0.1" : bound.host(), bound.port() != 0 ? bound.port() : advertised.port());
     }
 
     private static Listener named(String name, List<Listener> listeners) {
@@ -71,9 +88,8 @@ public record Site(
     }
 
     /** Connects when the client is first used. */
-    Client connect() {
-        var addresses = own == null ? brokers.get() : List.of(own);
-        var client = new Client(addresses, "admin-page", CONNECT_MS, RETRY_MS, RESPONSE_MS);
+    Client connect(ClientSecurity security) {
+        var client = new Client(own == null ? brokers.get() : List.of(own), "admin-page", LIMITS, security);
         if (own != null) {
             client.useAddress(nodeId, own);
         }

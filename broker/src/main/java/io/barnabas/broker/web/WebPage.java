@@ -4,15 +4,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.barnabas.broker.groupview.GroupRoutes;
+import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.text.Json;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -23,7 +29,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Serves the web page on two threads of its own, so that /metrics and the health checks never wait for it. The page is
- * read-only. For each HTTP request, it creates a client that reads from the cluster and is closed afterwards.
+ * read-only. For each HTTP request, it creates a client that reads from the cluster as the visitor (see {@link Visitors}).
  *
  * <p>The page is only served if the URL contains a name of this node (see {@link HostNames}). Browsers may run only its
  * own scripts and styles, because the names of topics and groups and the contents of records may come from an attacker.
@@ -38,6 +44,7 @@ public final class WebPage implements HttpHandler {
     private static final String JSON = "application/json; charset=utf-8";
     private static final String API = "/api/";
 
+    private static final String LOGIN = API + "login";
     private static final Map<String, Endpoint> ENDPOINTS = Map.of(
             "cluster", Brokers::cluster,
             "traffic", Brokers::traffic,
@@ -62,6 +69,7 @@ public final class WebPage implements HttpHandler {
 
     private final Site site;
     private final HostNames names;
+    private final Visitors visitors;
 
     /** Handles the requests for one path below {@code /api/}. Returns a download, or what {@link Json} can write. */
     @FunctionalInterface
@@ -72,6 +80,7 @@ public final class WebPage implements HttpHandler {
     public WebPage(Site site) {
         this.site = site;
         names = new HostNames(site.hostNames());
+        visitors = new Visitors(site);
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -90,17 +99,21 @@ public final class WebPage implements HttpHandler {
         try (exchange) {
             var path = exchange.getRequestURI().getPath();
             var host = exchange.getRequestHeaders().getFirst("Host");
-            if (!names.include(host)) {
+            if (GroupRoutes.includes(path) ? names.isForeignToTexts(exchange) : !names.include(host)) {
                 error(
                         exchange,
                         403,
                         "This page is not shown under the name " + host + ", because another site could use such a name"
                                 + " to read it. Open it by the IP address or the host name of the broker.");
+            } else if (isAboutSession(exchange, path)) {
+                respond(exchange, () -> changeSession(exchange, path));
             } else if (!exchange.getRequestMethod().equals("GET") && !isHead(exchange)) {
                 exchange.getResponseHeaders().set("Allow", "GET, HEAD");
                 error(exchange, 405, "The page is read-only, so use GET or HEAD.");
             } else if (path.startsWith(API)) {
-                respond(exchange, ENDPOINTS.get(path.substring(API.length())));
+                respond(exchange, () -> ask(exchange, ENDPOINTS.get(path.substring(API.length()))));
+            } else if (GroupRoutes.includes(path)) {
+                respond(exchange, () -> groupText(exchange));
             } else {
                 file(exchange, path);
             }
@@ -119,23 +132,45 @@ public final class WebPage implements HttpHandler {
         }
     }
 
-    private void respond(HttpExchange exchange, Endpoint endpoint) throws IOException {
-        if (endpoint == null) {
-            error(exchange, 404, "There is no such path.");
-            return;
+    private static boolean isAboutSession(HttpExchange exchange, String path) {
+        return exchange.getRequestMethod().equals("POST")
+                && exchange.getRequestHeaders().containsKey(Visitors.SESSION)
+                && (path.equals(LOGIN) || path.equals(API + "logout"));
+    }
+
+    private Object changeSession(HttpExchange exchange, String path) {
+        if (path.equals(LOGIN)) {
+            return Answer.of("session", visitors.logIn(exchange));
         }
+        visitors.logOut(exchange);
+        return Answer.of();
+    }
+
+    private Object groupText(HttpExchange exchange) {
+        var uri = exchange.getRequestURI();
+        if (site.own() == null) {
+            throw noSuchPath();
+        }
+        try (var client = site.connect(visitors.admit(exchange))) {
+            return Optional.ofNullable(GroupRoutes.page(
+                            uri.getRawPath(), uri.getRawQuery(), new GroupTexts(client, site.nodeId())))
+                    .orElseThrow(WebPage::noSuchPath);
+        }
+    }
+
+    private static ApiException noSuchPath() {
+        return new ApiException(ErrorCode.RESOURCE_NOT_FOUND, "There is no such path.");
+    }
+
+    private void respond(HttpExchange exchange, Supplier<Object> question) throws IOException {
         Object answer;
         try {
-            var parameters = Parameters.parse(
-                    exchange.getRequestURI().getRawQuery(),
-                    site.nodeId(),
-                    site.recordReaders().include(exchange));
-            answer = ask(endpoint, parameters);
+            answer = question.get();
         } catch (IllegalArgumentException e) {
             error(exchange, 400, e.getMessage());
             return;
         } catch (ApiException e) {
-            error(exchange, status(e.error()), e.getMessage());
+            refuse(exchange, e);
             return;
         } catch (RuntimeException e) {
             LOG.error("The request for {} failed unexpectedly", exchange.getRequestURI(), e);
@@ -148,19 +183,30 @@ public final class WebPage implements HttpHandler {
                     .set("Content-Disposition", "attachment; filename=\"" + download.fileName() + "\"");
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             send(exchange, 200, "application/octet-stream", download.content());
+        } else if (answer instanceof AdminEndpoint.Pages.Answer page) {
+            exchange.getResponseHeaders().set("Cache-Control", "no-store");
+            send(exchange, page.status(), "text/plain; charset=utf-8", UTF_8.encode(page.text() + "\n"));
         } else {
             json(exchange, 200, answer);
         }
     }
 
-    private Object ask(Endpoint endpoint, Parameters parameters) {
+    private Object ask(HttpExchange exchange, Endpoint endpoint) {
+        if (endpoint == null) {
+            throw noSuchPath();
+        }
+        var security = visitors.admit(exchange);
+        var parameters = Parameters.parse(
+                exchange.getRequestURI().getRawQuery(),
+                site.nodeId(),
+                site.recordReaders().include(exchange));
         boolean isSearch = Search.isAsked(parameters);
         if (isSearch && !searches.tryAcquire()) {
             throw new ApiException(
                     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
                     "Another search is running on this node. Try again in a moment.");
         }
-        try (var cluster = new ClusterReader(site.connect())) {
+        try (var cluster = new ClusterReader(site.connect(security))) {
             return endpoint.answer(parameters, cluster);
         } finally {
             if (isSearch) {
@@ -169,11 +215,29 @@ public final class WebPage implements HttpHandler {
         }
     }
 
+    private void refuse(HttpExchange exchange, ApiException refusal) throws IOException {
+        var answer = Answer.of("error", refusal.getMessage());
+        if (refusal.error() == ErrorCode.SECURITY_DISABLED) {
+            answer.put("accepts", List.of());
+        } else if (refusal.error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
+            answer.put("accepts", visitors.accepted());
+            // After Basic, a browser shows its own dialog, which would hide the form of the page.
+            boolean hasForm = exchange.getRequestHeaders().containsKey(Visitors.SESSION);
+            exchange.getResponseHeaders()
+                    .set("WWW-Authenticate", hasForm ? "Bearer" : "Basic realm=\"Barnabas\", charset=\"UTF-8\"");
+        }
+        json(exchange, status(refusal.error()), answer);
+    }
+
     private static int status(ErrorCode error) {
         return switch (error) {
             case UNKNOWN_TOPIC_OR_PARTITION, GROUP_ID_NOT_FOUND, RESOURCE_NOT_FOUND -> 404;
             case THROTTLING_QUOTA_EXCEEDED -> 429;
-            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED -> 403;
+            case TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED,
+                    SECURITY_DISABLED -> 403;
+            case SASL_AUTHENTICATION_FAILED -> 401;
             default -> 503;
         };
     }

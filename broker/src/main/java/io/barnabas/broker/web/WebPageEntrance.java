@@ -4,6 +4,7 @@ import java.util.function.Supplier;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.barnabas.broker.groupview.GroupRoutes;
 import io.barnabas.broker.telemetry.AdminEndpoint;
 
 /**
@@ -24,23 +25,22 @@ public final class WebPageEntrance implements AdminEndpoint.Pages {
 
     @Override
     public Answer page(String path, String query) {
-        return texts.page(path, query);
+        return isSecured() ? null : texts.page(path, query);
     }
 
     @Override
     public HttpHandler web(String path) {
-        return path.equals("/") || path.startsWith("/web/") || path.startsWith("/api/") ? page() : null;
+        boolean isOfPage = path.equals("/") || path.startsWith("/web/") || path.startsWith("/api/");
+        return isOfPage || (GroupRoutes.includes(path) && isSecured()) ? page() : null;
     }
 
-    /**
-     * Prometheus, health checks and proxies may use any name of this node, for example that of a Kubernetes service. Only
-     * browsers are exposed to DNS rebinding (see {@link HostNames}). They always send Accept-Language, which scripts can
-     * change but not remove, and those programs do not send it.
-     */
     @Override
     public boolean isForeign(HttpExchange exchange) {
-        var headers = exchange.getRequestHeaders();
-        return headers.containsKey("Accept-Language") && !names().include(headers.getFirst("Host"));
+        return names().isForeignToTexts(exchange);
+    }
+
+    private boolean isSecured() {
+        return site.get().access().isSecured();
     }
 
     private synchronized HttpHandler page() {

@@ -90,6 +90,15 @@ class UnenforcedSecurityTest {
     }
 
     @Test
+    void aClassForTlsIsRefusedWhereAListenerWouldUseIt() {
+        var key = "ssl.engine.factory.class";
+        assertFalse(UnenforcedSecurity.refusal(with(key, "org.example.Engines")).isPresent());
+        var withTls = with(
+                key, "org.example.Engines", "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
+        assertTrue(UnenforcedSecurity.refusal(withTls).orElse("").contains(key));
+    }
+
+    @Test
     void acceptingUnenforcedSettingsSwitchesTheAclsOffWithAWarning() {
         assertTrue(with("authorizer.class.name", STANDARD).enforcesAcls());
         var accepting = with("authorizer.class.name", STANDARD, UnenforcedSecurity.ACCEPTED, "true");

@@ -18,7 +18,7 @@ public final class AdminPages implements AutoCloseable {
     /** The value of {@code admin.listeners} that lets a broker choose a free port. */
     public static final String ANY_PORT = "127.0.0.1:0";
 
-    private static final Pattern URL = Pattern.compile("are at (http://\\S+)");
+    private static final Pattern URL = Pattern.compile("are at (https?://\\S+)");
     private static final long START_S = 30;
 
     private final CapturedLog log = CapturedLog.of("io.barnabas.broker.admin");
@@ -26,8 +26,7 @@ public final class AdminPages implements AutoCloseable {
 
     /** Returns a page of the broker that opened its endpoint last. Waits until there is one. */
     public HttpResponse<String> get(String path) throws Exception {
-        var urls = urls(1);
-        return get(urls.get(urls.size() - 1), path);
+        return get(url(), path);
     }
 
     /**
@@ -63,6 +62,12 @@ public final class AdminPages implements AutoCloseable {
             pages.add(get(url, path).body());
         }
         return pages;
+    }
+
+    /** The URL of the endpoint that was opened last. Waits until there is one. */
+    public String url() throws InterruptedException {
+        var urls = urls(1);
+        return urls.get(urls.size() - 1);
     }
 
     private HttpResponse<String> get(String url, String path) throws IOException, InterruptedException {

@@ -19,6 +19,7 @@ import java.util.concurrent.FutureTask;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.Telemetry;
@@ -127,7 +128,7 @@ class RecordPagesIT {
     }
 
     private static Site site(RecordReaders readers) {
-        return new Site(1, address(), List::of, List.of(), readers);
+        return new Site(1, address(), List::of, List.of(), readers, PageAccess.OPEN);
     }
 
     private static AdminEndpoint serve(Site site) throws Exception {
@@ -167,7 +168,7 @@ class RecordPagesIT {
     /** Begins anywhere, and turns the pages to both ends. */
     @Test
     void pagesNeitherSkipNorRepeatARecord() {
-        try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect())) {
+        try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect(ClientSecurity.NONE))) {
             for (int seed = 0; seed < 40; seed++) {
                 var random = new Random(seed * 7_919L);
                 int limit = 1 + random.nextInt(25);
@@ -218,7 +219,7 @@ class RecordPagesIT {
     @Test
     void aSearchStopsAtItsLimitsAndSaysHowFarItGot() {
         var values = Map.of("topic", "gaps", "from", "beginning", "limit", "9", "search", "absent");
-        try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect())) {
+        try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect(ClientSecurity.NONE))) {
             var whole = read(cluster, values, UNLIMITED);
             assertTrue(whole.get("complete").asBoolean());
             assertEquals(0, whole.at("/later/offsets").asLong());
@@ -252,7 +253,8 @@ class RecordPagesIT {
                     return List.of(address());
                 },
                 List.of(),
-                RecordReaders.ALL);
+                RecordReaders.ALL,
+                PageAccess.OPEN);
         var search = query("gaps", "from", "newest", "search", "needle");
         try (var other = serve(slowAtFirst)) {
             var client = PageClient.at(other.port());
@@ -296,7 +298,7 @@ class RecordPagesIT {
                             expected,
                             page.ask(200, "records", query("paid", "from", "newest"))
                                     .findValuesAsText("transaction")));
-            try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect())) {
+            try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect(ClientSecurity.NONE))) {
                 var all = new Parameters(Map.of("topic", "paid", "from", "newest", "limit", "9"), 1, true);
                 JsonNode hurried = JSON.valueToTree(Records.read(all, cluster, UNLIMITED, new Limits(0, 0, 1)));
                 assertEquals(Collections.nCopies(6, "unknown"), hurried.findValuesAsText("transaction"));

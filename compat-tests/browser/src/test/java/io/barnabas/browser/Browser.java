@@ -66,6 +66,8 @@ final class Browser implements AutoCloseable {
             // Chromium does not start as root with its sandbox.
             options.addArguments("--no-sandbox");
         }
+        // The certificates of a local cluster come from its own authority.
+        options.setAcceptInsecureCerts(true);
         var logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, java.util.logging.Level.ALL);
         options.setCapability("goog:loggingPrefs", logs);
@@ -197,7 +199,7 @@ final class Browser implements AutoCloseable {
 
     /** Declares that requests for this path may get this status, until the next call of {@link #complaints}. */
     void allowFailure(String path, int status) {
-        allowedFailures.add(Pattern.compile("http://[^/]+" + Pattern.quote(path)
+        allowedFailures.add(Pattern.compile("https?://[^/]+" + Pattern.quote(path)
                 + "(\\?\\S*)? - Failed to load resource: the server responded with a status of " + status + " .*"));
     }
 

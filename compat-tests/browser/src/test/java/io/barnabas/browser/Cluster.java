@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A cluster on this machine, started by {@code barnabas cluster start} from the distribution that the build made. */
 final class Cluster implements AutoCloseable {
@@ -25,12 +26,13 @@ final class Cluster implements AutoCloseable {
         this.nodes = nodes;
     }
 
-    static Cluster start(Path data, int nodes) throws Exception {
+    static Cluster start(Path data, int nodes, String... options) throws Exception {
         var cluster = new Cluster(data, nodes);
         try {
             // Below the ports that the system gives to clients, one of which could take it before the node does.
             int port = ThreadLocalRandom.current().nextInt(15_000, 30_000);
-            cluster.run("start", "--nodes", Integer.toString(nodes), "--port", Integer.toString(port));
+            var start = Stream.of("start", "--nodes", Integer.toString(nodes), "--port", Integer.toString(port));
+            cluster.run(Stream.concat(start, Stream.of(options)).toArray(String[]::new));
         } catch (IOException | RuntimeException e) {
             cluster.close();
             throw e;
@@ -61,7 +63,8 @@ final class Cluster implements AutoCloseable {
 
     /** Where the page of a node is. */
     String page(int node) throws IOException {
-        return "http://" + setting(node, "admin.listeners") + "/";
+        var address = setting(node, "admin.listeners");
+        return (address.contains("://") ? "" : "http://") + address + "/";
     }
 
     Map<String, Object> clientSettings() throws IOException {

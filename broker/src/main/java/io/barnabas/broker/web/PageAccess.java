@@ -1,0 +1,70 @@
+package io.barnabas.broker.web;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.SecurityProtocol;
+import io.barnabas.broker.controlplane.NodeConfig;
+import io.barnabas.metadata.image.Acl;
+import io.barnabas.metadata.image.MetadataImage;
+
+/**
+ * What the page needs to know of the cluster's security.
+ *
+ * @param isSecured whether the text pages must ask the brokers, too, instead of reading the node's memory
+ * @param mechanisms with which visitors log in; empty if they are anonymous
+ * @param tls of the connections to brokers, without a login
+ * @param acls those that are enforced
+ * @param whyClosed empty while the page is open
+ */
+record PageAccess(
+        boolean isSecured,
+        List<String> mechanisms,
+        Supplier<ClientSecurity> tls,
+        Supplier<Collection<Acl>> acls,
+        Supplier<Optional<String>> whyClosed) {
+    static final PageAccess OPEN =
+            new PageAccess(false, List.of(), () -> ClientSecurity.NONE, List::of, Optional::empty);
+
+    private static final String NO_LOGIN = "This cluster is secured, and visitors cannot log in here. Open the page of"
+            + " a broker that has a listener with PLAIN, SCRAM or OAUTHBEARER. See \"Access\" in docs/web-page.md.";
+
+    static PageAccess of(BrokerConfig config, Supplier<MetadataImage> image) {
+        var listener = PageListener.of(config);
+        var nodeConfig = new NodeConfig(config);
+        // A controller's own configuration does not show whether the brokers are secured.
+        boolean asksBrokers = !config.isBroker() && config.pageListenerName().isEmpty();
+        return new PageAccess(
+                config.isSecured(),
+                listener.map(PageListener::mechanisms).orElse(List.of()),
+                listener.isPresent() && listener.get().protocol().usesTls()
+                        ? new PageTrust(
+                                () -> nodeConfig.at(image.get()), listener.get().name())
+                        : OPEN.tls,
+                config.enforcesAcls() ? () -> image.get().acls().all() : OPEN.acls,
+                () -> listener.isEmpty() || (asksBrokers && hasSecuredBroker(image.get()))
+                        ? Optional.of(NO_LOGIN)
+                        : Optional.empty());
+    }
+
+    /** The same, if the certificate at an address is made out to another name. */
+    PageAccess expecting(HostPort address, String name) {
+        return new PageAccess(
+                isSecured,
+                mechanisms,
+                () -> tls.get().expecting(address.host(), address.port(), name),
+                acls,
+                whyClosed);
+    }
+
+    private static boolean hasSecuredBroker(MetadataImage image) {
+        return image.cluster().brokers().stream()
+                .flatMap(broker -> broker.listeners().values().stream())
+                .anyMatch(listener -> listener.securityProtocol() != SecurityProtocol.PLAINTEXT.id());
+    }
+}

@@ -1,0 +1,126 @@
+package io.barnabas.broker.web;
+
+import java.util.List;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.request.Principal;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out as whom the page reads for a visitor. The page has no rights of its own: each HTTP request logs in at the
+ * brokers with the visitor's credentials, and they decide. Any thread.
+ */
+final class Visitors {
+    /** The page's script sends this header with every request. Scripts of other sites cannot. */
+    static final String SESSION = "X-Barnabas-Session";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Visitors.class);
+    private static final String ANYBODY = "*";
+
+    private final Site site;
+    private final PageAccess access;
+    private final Sessions sessions = new Sessions(System::nanoTime);
+
+    Visitors(Site site) {
+        this.site = site;
+        access = site.access();
+    }
+
+    /**
+     * The security of the visitor's connections.
+     *
+     * @throws ApiException with SASL_AUTHENTICATION_FAILED if the visitor must log in, and with SECURITY_DISABLED if
+     *     that would not help
+     */
+    ClientSecurity admit(HttpExchange visitor) {
+        refuseIfClosed();
+        if (access.mechanisms().isEmpty()) {
+            refuseIfAddressMatters(visitor, Principal.ANONYMOUS.name());
+            return access.tls().get();
+        }
+        var login = sessions.use(visitor.getRequestHeaders().getFirst(SESSION)).orElseGet(() -> verify(visitor));
+        refuseIfAddressMatters(visitor, login.credentials().user());
+        return login.credentials().over(access.tls().get(), login.mechanism());
+    }
+
+    /** Returns the token of a new session. */
+    String logIn(HttpExchange visitor) {
+        refuseIfClosed();
+        return sessions.begin(verify(visitor));
+    }
+
+    void logOut(HttpExchange visitor) {
+        sessions.end(visitor.getRequestHeaders().getFirst(SESSION));
+    }
+
+    /** What the login form asks for. */
+    List<String> accepted() {
+        return access.mechanisms().stream()
+                .map(mechanism -> mechanism.equals(PageListener.BY_TOKEN) ? "token" : "password")
+                .distinct()
+                .toList();
+    }
+
+    private void refuseIfClosed() {
+        access.whyClosed().get().ifPresent(why -> {
+            throw new ApiException(ErrorCode.SECURITY_DISABLED, why);
+        });
+    }
+
+    private Sessions.Login verify(HttpExchange visitor) {
+        var credentials = Credentials.of(visitor.getRequestHeaders().getFirst("Authorization"))
+                .orElseThrow(() -> new ApiException(ErrorCode.SASL_AUTHENTICATION_FAILED, "Log in as a Kafka user."));
+        for (var mechanism : access.mechanisms()) {
+            if (credentials.suit(mechanism)
+                    && isAccepted(credentials.over(access.tls().get(), mechanism))) {
+                return new Sessions.Login(credentials, mechanism);
+            }
+        }
+        if (access.mechanisms().stream().anyMatch(credentials::suit)) {
+            // The broker's own line has the address of this node. Its delay limits how many lines there can be.
+            LOG.info("Failed authentication on the web page from {}, with {}", visitor.getRemoteAddress(), credentials);
+        }
+        throw new ApiException(
+                ErrorCode.SASL_AUTHENTICATION_FAILED,
+                credentials.user() == null ? "The token is not accepted." : "The user or the password is wrong.");
+    }
+
+    private boolean isAccepted(ClientSecurity security) {
+        try (var client = site.connect(security)) {
+            client.brokers();
+            return true;
+        } catch (ApiException e) {
+            if (e.error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * The brokers see the address of this node. A visitor from elsewhere would gain what ACLs allow only from here, and
+     * escape what they deny from there.
+     *
+     * @param user null if only the brokers know it
+     */
+    private void refuseIfAddressMatters(HttpExchange visitor, String user) {
+        if (RecordReaders.LOCAL.include(visitor)) {
+            return;
+        }
+        for (var acl : access.acls().get()) {
+            if (!acl.host().equals(ANYBODY)
+                    && (user == null
+                            || acl.principal().equals("User:" + user)
+                            || acl.principal().equals("User:" + ANYBODY))) {
+                throw new ApiException(
+                        ErrorCode.SECURITY_DISABLED,
+                        "ACLs that may concern you name a host, and the brokers cannot see yours through this page."
+                                + " Open it on the machine of the node.");
+            }
+        }
+    }
+}

@@ -1,0 +1,287 @@
+package io.barnabas.broker.web;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import javax.net.ssl.SSLContext;
+
+import io.barnabas.broker.client.security.KeyStores;
+import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.testing.AdminPages;
+import io.barnabas.broker.testing.TestAuthority;
+import io.barnabas.broker.testing.TestAuthority.Format;
+import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.storage.testing.Wait;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The page of a node with TLS, logins and ACLs shows each visitor what this Kafka user may see. */
+class SecuredPageIT {
+    private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
+    private static final String ADMIN = "admin:admin-secret";
+    private static final String ALICE = "alice:alice-secret";
+    private static final String BOB = "bob:bob-secret";
+    private static final String TOKEN = "metrics-secret";
+    private static final List<String> ROUTES = List.of(
+            "/api/cluster",
+            "/api/traffic",
+            "/api/topics",
+            "/api/groups",
+            "/api/topic?name=NAME",
+            "/api/records?topic=NAME&from=oldest",
+            "/api/record?topic=NAME&partition=0&offset=0",
+            "/api/download?topic=NAME&partition=0&offset=0&part=value",
+            "/api/group?id=NAME",
+            "/api/configs?type=topic&name=NAME",
+            "/api/configs?type=broker&name=1",
+            "/groups",
+            "/groups/NAME/rebalances");
+
+    private static AdminPages pages;
+    private static TestBroker broker;
+    private static HttpClient http;
+    private static String url;
+    private static Admin admin;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        var authority = new TestAuthority(dir);
+        // The page connects to 127.0.0.1, for which the certificate is not made out. The listener has no truststore.
+        var keys = new HashMap<>(authority.node("CN=node", "localhost").keys(Format.PKCS12));
+        keys.putAll(Map.of(
+                "listeners", "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "advertised.listeners", "PLAINTEXT://127.0.0.1:0,CLIENTS://localhost:0",
+                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_SSL,CONTROLLER:PLAINTEXT",
+                "sasl.enabled.mechanisms", "SCRAM-SHA-512,PLAIN",
+                "listener.name.clients.plain.sasl.jaas.config", PLAIN + "user_admin=admin-secret user_bob=bob-secret;",
+                "listener.name.clients.scram-sha-512.sasl.jaas.config",
+                        "org.apache.kafka.common.security.scram.ScramLoginModule required;",
+                "authorizer.class.name", STANDARD,
+                "super.users", "User:ANONYMOUS;User:admin",
+                "admin.listeners", "https://127.0.0.1:0",
+                "admin.metrics.token", TOKEN));
+        pages = new AdminPages();
+        broker = TestBroker.start(dir.resolve("data"), keys);
+        url = pages.url().replace("127.0.0.1", "localhost");
+        var tls = SSLContext.getInstance("TLS");
+        tls.init(null, KeyStores.trustManagers(SecuritySettings.of(authority.trust(Format.PEM))), null);
+        http = HttpClient.newBuilder().sslContext(tls).build();
+
+        admin = Admin.create(broker.clientSettings());
+        setPassword("alice", "alice-secret");
+        admin.createAcls(List.of(
+                        acl("alice", "*", ResourceType.TOPIC, "shown"),
+                        acl("alice", "*", ResourceType.GROUP, "shown"),
+                        acl("bob", "127.0.0.1", ResourceType.TOPIC, "shown")))
+                .all()
+                .get();
+        fill("shown");
+        fill("hidden-name");
+    }
+
+    private static void setPassword(String user, String password) throws Exception {
+        var mechanism = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
+        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(user, mechanism, password)))
+                .all()
+                .get();
+    }
+
+    private static AclBinding acl(String user, String host, ResourceType type, String name) {
+        return new AclBinding(
+                new ResourcePattern(type, name, PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, host, AclOperation.READ, AclPermissionType.ALLOW));
+    }
+
+    /** Creates a topic with a record, and a group of the same name that has read it. */
+    private static void fill(String name) throws Exception {
+        var settings = broker.clientSettings();
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(name, "value of " + name)).get();
+        }
+        settings.putAll(Map.of("group.id", name, "auto.offset.reset", "earliest"));
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(name));
+            Wait.until(() -> !consumer.poll(Duration.ofMillis(50)).isEmpty());
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        broker.close();
+        pages.close();
+    }
+
+    private static HttpResponse<String> send(String method, String address, String... headers) throws Exception {
+        var request = HttpRequest.newBuilder(URI.create(address)).method(method, BodyPublishers.noBody());
+        for (int i = 0; i < headers.length; i += 2) {
+            request.header(headers[i], headers[i + 1]);
+        }
+        return http.send(request.build(), BodyHandlers.ofString());
+    }
+
+    private static String basic(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+    }
+
+    private static HttpResponse<String> getAs(String login, String path) throws Exception {
+        return send("GET", url + path, "Authorization", basic(login));
+    }
+
+    @Test
+    void everyRouteNeedsALogin() throws Exception {
+        for (var route : ROUTES) {
+            var answer = send("GET", url + route.replace("NAME", "shown"));
+            assertEquals(401, answer.statusCode(), route);
+            assertEquals("{\"error\":\"Log in as a Kafka user.\",\"accepts\":[\"password\"]}", answer.body());
+        }
+        assertEquals(401, getAs("alice:wrong", "/api/topics").statusCode());
+        assertEquals(401, getAs("admin\0admin:admin-secret", "/api/topics").statusCode());
+        assertEquals(
+                401,
+                send("GET", url + "/api/topics", "Authorization", "Bearer " + TOKEN)
+                        .statusCode());
+        assertEquals(200, send("GET", url + "/").statusCode());
+    }
+
+    @Test
+    void aUserSeesNothingThatTheAclsHide() throws Exception {
+        for (var route : ROUTES) {
+            var path = route.replace("NAME", "hidden-name");
+            var ofAdmin = getAs(ADMIN, path);
+            assertEquals(200, ofAdmin.statusCode(), () -> path + ofAdmin.body());
+            assertFalse(ofAdmin.body().contains("-secret"), ofAdmin::body);
+
+            var ofAlice = getAs(ALICE, path);
+            if (route.contains("name=") || route.contains("NAME")) {
+                var ofAbsent = getAs(ALICE, route.replace("NAME", "absent-name"));
+                assertEquals(ofAbsent.body(), ofAlice.body().replace("hidden-name", "absent-name"));
+                assertTrue(List.of(403, 404).contains(ofAlice.statusCode()), () -> path + ofAlice.body());
+            } else {
+                assertEquals(200, ofAlice.statusCode(), () -> path + ofAlice.body());
+                assertFalse(ofAlice.body().contains("hidden-name"), ofAlice::body);
+            }
+        }
+    }
+
+    @Test
+    void aUserSeesWhatTheAclsAllow() throws Exception {
+        for (var path : List.of(
+                "/api/topics",
+                "/api/groups",
+                "/api/topic?name=shown",
+                "/api/group?id=shown",
+                "/api/download?topic=shown&partition=0&offset=0&part=value",
+                "/groups")) {
+            var answer = getAs(ALICE, path);
+            assertTrue(answer.statusCode() == 200 && answer.body().contains("shown"), () -> path + answer.body());
+        }
+        assertTrue(getAs(ALICE, "/api/cluster").body().contains("\"restricted\":true"));
+        assertTrue(getAs(ADMIN, "/api/cluster").body().contains("\"restricted\":false"));
+    }
+
+    @Test
+    void aSessionEndsWithTheLogoutOrThePassword() throws Exception {
+        setPassword("carol", "first");
+        var ending = logIn("carol:first");
+        var outdated = logIn("carol:first");
+        assertEquals(200, statusIn(ending));
+        send("POST", url + "/api/logout", Visitors.SESSION, ending);
+        assertEquals(401, statusIn(ending));
+        assertEquals(200, statusIn(outdated));
+        setPassword("carol", "second");
+        assertEquals(401, statusIn(outdated));
+    }
+
+    private static String logIn(String login) throws Exception {
+        var answer = send("POST", url + "/api/login", "Authorization", basic(login), Visitors.SESSION, "none");
+        assertEquals(200, answer.statusCode(), answer::body);
+        return answer.body().replaceAll(".*\"(\\w{64})\".*", "$1");
+    }
+
+    private static int statusIn(String session) throws Exception {
+        return send("GET", url + "/api/topics", Visitors.SESSION, session).statusCode();
+    }
+
+    @Test
+    void aVisitorFromElsewhereDoesNotGetTheRightsOfTheNodesAddress() throws Exception {
+        var path = url + "/api/topic?name=shown";
+        assertEquals(200, send("GET", path, "Authorization", basic(BOB)).statusCode());
+        assertEquals(
+                403,
+                send("GET", path, "Authorization", basic(BOB), "X-Forwarded-For", "192.0.2.1")
+                        .statusCode());
+        assertEquals(
+                200,
+                send("GET", path, "Authorization", basic(ALICE), "X-Forwarded-For", "192.0.2.1")
+                        .statusCode());
+    }
+
+    @Test
+    void healthChecksAreOpenAndMetricsNeedTheToken() throws Exception {
+        Wait.until(() -> send("GET", url + "/healthz").statusCode() == 200
+                && send("GET", url + "/readyz").statusCode() == 200);
+        assertEquals(401, send("GET", url + "/metrics").statusCode());
+        assertEquals(
+                401,
+                send("GET", url + "/metrics", "Authorization", "Bearer " + TOKEN + "x")
+                        .statusCode());
+        var metrics = send("GET", url + "/metrics", "Authorization", "Bearer " + TOKEN);
+        assertTrue(metrics.body().contains("barnabas_tls_certificate_expiry_timestamp_seconds"), metrics::body);
+        assertFalse(metrics.body().contains("-secret"), metrics::body);
+    }
+
+    @Test
+    void withoutAListenerForLoginsThePageIsClosed(@TempDir Path dir) throws Exception {
+        var keys = new HashMap<>(new TestAuthority(dir).node("CN=node").settings(Format.PEM));
+        keys.put("listeners", "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
+        keys.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT");
+        assertEquals(403, statusOfTopics(dir, keys));
+        keys.put("admin.page.listener.name", "plaintext");
+        assertEquals(200, statusOfTopics(dir, keys));
+    }
+
+    private static int statusOfTopics(Path dir, Map<String, String> keys) throws Exception {
+        keys.put("admin.listeners", AdminPages.ANY_PORT);
+        try (var own = new AdminPages()) {
+            var node = TestBroker.start(dir.resolve("data"), keys);
+            try (node) {
+                return own.get("/api/topics").statusCode();
+            }
+        }
+    }
+}
