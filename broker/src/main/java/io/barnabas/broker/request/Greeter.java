@@ -1,5 +1,6 @@
 package io.barnabas.broker.request;
 
+import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 
@@ -16,6 +17,11 @@ public interface Greeter {
 
     /** Whether to believe a client that says it is a node of the cluster. Precondition: it need not log in any more. */
     static boolean mayBeNode(RequestContext context) {
-        return context.allowsOnClusterQuietly(Operation.CLUSTER_ACTION);
+        try {
+            return context.allowsOnClusterQuietly(Operation.CLUSTER_ACTION);
+        } catch (ApiException e) {
+            // Until the ACLs are loaded, only super users are known to be nodes.
+            return false;
+        }
     }
 }

@@ -117,7 +117,7 @@ final class ScramAccounts {
     }
 
     private byte[] seed(MetadataImage image, String name) {
-        var secret = image.history().position().era();
+        var secret = image.history().oldestEra();
         return Scram.SHA_512.hmac(secret.getBytes(UTF_8), (scram.mechanism() + name).getBytes(UTF_8));
     }
 
