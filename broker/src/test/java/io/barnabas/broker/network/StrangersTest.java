@@ -1,0 +1,230 @@
+package io.barnabas.broker.network;
+
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.network.GuardedListener.Client;
+import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.RawClient;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ApiVersionsRequest;
+import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.HeartbeatRequest;
+import io.barnabas.protocol.wire.WireWriter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.network.GuardedListener.PASSWORD;
+import static io.barnabas.broker.network.GuardedListener.framed;
+import static io.barnabas.broker.network.GuardedListener.handshake;
+import static io.barnabas.broker.network.GuardedListener.joined;
+import static io.barnabas.broker.network.GuardedListener.plain;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** What connections can take before they log in. */
+class StrangersTest {
+    private static final int MOST = 128;
+    private static final int MAX_FRAME_BYTES = 512 << 10;
+
+    private final GuardedListener listener = new GuardedListener(Map.of());
+
+    @AfterEach
+    void close() {
+        listener.close();
+    }
+
+    @Test
+    void aLoginHasTenSecondsInAll() {
+        var slow = listener.connect();
+        var prompt = listener.connect();
+        listener.pass(Stranger.LOGIN_MS - 1);
+        assertNotNull(slow.call(handshake("PLAIN"), 1));
+        prompt.logIn("alice");
+        listener.pass(1);
+        assertFalse(slow.isOpen());
+        assertTrue(works(prompt));
+        assertEquals(1, listener.counts().dropped().sum());
+    }
+
+    @Test
+    void theOldestMakeRoomAndTheLogStaysShort() {
+        var early = listener.connect();
+        early.logIn("alice");
+        try (var log = CapturedLog.of(ClosingLog.class.getName())) {
+            var flood = flood(3 * MOST);
+            assertEquals(
+                    flood.subList(2 * MOST, 3 * MOST),
+                    flood.stream().filter(Client::isOpen).toList());
+            assertEquals(1, log.lines().size());
+        }
+        var late = listener.connect();
+        flood(MOST - 1);
+        late.logIn("bob");
+        assertTrue(works(early) && works(late));
+    }
+
+    @Test
+    void aFloodPushesOutOnlyItsOwnNetwork() throws Exception {
+        var other = listener.connect(InetAddress.getByName("192.0.2.1"));
+        for (int i = 0; i < 2 * MOST; i++) {
+            listener.connect(InetAddress.getByName("2001:db8::" + i));
+        }
+        other.logIn("alice");
+        assertTrue(works(other));
+    }
+
+    @Test
+    void strangersDoNotFillMaxConnections() {
+        listener.limits.maxConnections(1);
+        var waiting = flood(5);
+        waiting.get(4).logIn("alice");
+        assertTrue(works(waiting.get(4)));
+        waiting.get(3).logIn("bob");
+        assertFalse(waiting.get(3).isOpen());
+        assertFalse(listener.connect().isOpen());
+    }
+
+    @Test
+    void strangersHandTheirDescriptorsToClients() {
+        int descriptors = 100;
+        listener.limits.connectionsByDescriptors(descriptors);
+        for (int i = 0; i < descriptors; i++) {
+            flood(5);
+            var client = listener.connect();
+            client.logIn("alice");
+            assertTrue(works(client), "client " + i);
+            assertTrue(listener.limits.connectionCount() <= descriptors + 16);
+        }
+        var tooMany = listener.connect();
+        tooMany.logIn("alice");
+        assertFalse(tooMany.isOpen());
+
+        listener.disconnectAll();
+        var slots = listener.limits.count().descriptors();
+        assertEquals(
+                descriptors,
+                Stream.generate(slots::tryTake).takeWhile(taken -> taken).count());
+    }
+
+    @Test
+    void onlyALoginWithClusterActionMakesANode() {
+        listener.shareWithNodes();
+        listener.limits.maxConnections(0);
+        var impostor = greetAsNode();
+        var node = greetAsNode();
+        assertEquals(List.of(), listener.nodes);
+
+        impostor.logIn("alice");
+        assertFalse(impostor.isOpen());
+        assertEquals(List.of(), listener.nodes);
+
+        node.logIn("node");
+        listener.pass(2 * Stranger.LOGIN_MS);
+        assertTrue(works(node));
+        assertEquals(1, listener.nodes.size());
+    }
+
+    @Test
+    void framesAreSmallUntilTheLogin() {
+        assertTrue(listener.connect().send(size(MAX_FRAME_BYTES)).isOpen());
+        assertFalse(listener.connect().send(size(MAX_FRAME_BYTES + 1)).isOpen());
+        assertFalse(listener.connect().send(size(-1)).isOpen());
+
+        var large = joined(RawClient.frame(new HeartbeatRequest(), 0, 1), new byte[MAX_FRAME_BYTES]);
+        listener.connect()
+                .send(framed(handshake("PLAIN"), 1), framed(plain("bob", PASSWORD), 2), size(large.length))
+                .send(large);
+        assertEquals(1, listener.handled().size());
+    }
+
+    @Test
+    void halfSentFramesTakeLittleMemoryAndNoneOfTheClients() {
+        var shared = listener.limits.memory();
+        flood(MOST).forEach(client -> client.send(size(MAX_FRAME_BYTES), new byte[1]));
+        assertTrue(listener.bufferBytes() <= MOST * Strangers.FREE_BYTES);
+
+        flood(MOST).forEach(client -> client.send(size(MAX_FRAME_BYTES)).send(new byte[100_000]));
+        assertTrue(listener.bufferBytes() <= 5 * MOST * Strangers.FREE_BYTES, listener.bufferBytes() + " bytes");
+        assertEquals(shared.ordinary().capacityBytes(), shared.ordinary().freeBytes());
+        assertEquals(shared.large().capacityBytes(), shared.large().freeBytes());
+
+        // Kerberos tickets are this large.
+        var request = framed(joined(RawClient.frame(plain("alice", PASSWORD), 2, 1), new byte[60_000]));
+        var client = listener.connect();
+        client.call(handshake("PLAIN"), 1);
+        client.send(Arrays.copyOf(request, 10)).send(Arrays.copyOfRange(request, 10, request.length));
+        assertNotNull(client.response(ApiKey.SASL_AUTHENTICATE, 2));
+        assertTrue(works(client));
+    }
+
+    @Test
+    void loginsTakeOneRequestThreadAndEndWithTheirConnections() {
+        var flood = flood(10);
+        flood.forEach(client -> client.deliver(framed(handshake("PLAIN"), 1)));
+        assertEquals(1, listener.requestThreads.size());
+
+        flood.subList(0, 9).forEach(client -> client.channel.unsafe().close(client.channel.newPromise()));
+        listener.requestThreads.remove().run();
+        assertNull(listener.requestThreads.peek());
+        assertNotNull(flood.get(9).send().frame());
+    }
+
+    /** Kafka made an object of each, and ran out of memory (CVE-2026-111115). */
+    @Test
+    void taggedFieldsInAHeaderTakeNoMemory() {
+        int tags = 250_000;
+        var writer = new WireWriter();
+        writer.int16(ApiKey.API_VERSIONS.id());
+        writer.int16((short) 3);
+        writer.int32(1);
+        writer.int16((short) -1);
+        writer.unsignedVarint(tags);
+        var header = joined(writer.toByteArray(), new byte[2 * tags]);
+        var body = new WireWriter();
+        new ApiVersionsRequest()
+                .clientSoftwareName("a")
+                .clientSoftwareVersion("1")
+                .write(body, (short) 3);
+        var request = framed(joined(header, body.toByteArray()));
+        greetAsNode();
+
+        var client = listener.connect();
+        client.deliver(request);
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        listener.requestThreads.remove().run();
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        assertTrue(allocated < tags, allocated + " bytes");
+        assertEquals(0, ((ApiVersionsResponse) client.send().response(ApiKey.API_VERSIONS, 3)).errorCode());
+    }
+
+    private Client greetAsNode() {
+        var request =
+                new ApiVersionsRequest().clientSoftwareName(Peers.SOFTWARE_NAME).clientSoftwareVersion("1");
+        var client = listener.connect().send(framed(RawClient.frame(request, 3, 1, "broker-2")));
+        assertNotNull(client.frame());
+        return client;
+    }
+
+    private List<Client> flood(int count) {
+        return Stream.generate(listener::connect).limit(count).toList();
+    }
+
+    private static boolean works(Client client) {
+        return client.call(new HeartbeatRequest(), 0) != null;
+    }
+
+    private static byte[] size(int bytes) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array();
+    }
+}
