@@ -15,6 +15,7 @@ import io.barnabas.broker.quota.Quotas;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.security.acl.Acls;
 import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.security.token.SecretCheck;
 import io.barnabas.broker.telemetry.Protection;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.ConfigsImage;
@@ -28,6 +29,7 @@ final class NodeSecurity implements AutoCloseable {
     private final Guards guards;
     private final Optional<AdminTls> adminTls;
     private final Optional<String> metricsToken;
+    private final SecretCheck secretCheck;
     private final Acls acls;
     private final PeerSecurity toBrokers;
     private final PeerSecurity toControllers;
@@ -36,6 +38,7 @@ final class NodeSecurity implements AutoCloseable {
     NodeSecurity(BrokerConfig config, Telemetry telemetry, Clock clock) {
         nodeConfig = new NodeConfig(config);
         metricsToken = config.metricsToken();
+        secretCheck = new SecretCheck(config);
         try {
             var tls = parts.add(NodeTls.start(config, telemetry, clock::nowMs));
             var logins = parts.add(Logins.of(config, telemetry, clock));
@@ -75,6 +78,7 @@ final class NodeSecurity implements AutoCloseable {
     /** Must be the first listener of the metadata, so that no client meets a new topic under old ACLs. */
     void apply(MetadataChange change) {
         acls.apply(change);
+        secretCheck.apply(change);
         guards.logins().apply(change);
         guards.quotas().apply(change);
         if (!change.configs(ConfigsImage.ResourceType.BROKER).isEmpty()) {

@@ -98,6 +98,7 @@ final class ConfigChecks {
                             + " when process.roles=controller");
         }
         checkAdmin(config);
+        AddressLimits.of(config);
         DefaultsOfTopics.check(config);
         GroupRanges.check(config);
         var cleaners = config.intValue("log.cleaner.threads");

@@ -72,7 +72,7 @@ public final class UnenforcedSecurity {
                         + " sasl.kerberos.principal.to.local.rules can replace most such classes)"));
         addIfSet(config, "create.topic.policy.class.name", "topics would be created without its check", found);
         addIfSet(config, "alter.config.policy.class.name", "configs would be changed without its check", found);
-        addIfSet(config, "client.quota.callback.class", "only the quotas in the metadata would count", found);
+        addIfSet(config, "client.quota.callback.class", "no client would have a quota", found);
         return found;
     }
 
@@ -119,11 +119,5 @@ public final class UnenforcedSecurity {
                 || config.text("max.connections.per.ip.overrides").stream()
                         .flatMap(text -> Stream.of(text.split(",")))
                         .anyMatch(entry -> entry.trim().matches(".*:\\s*0+"));
-    }
-
-    public static final String HOW_TO_GO_ON = "";
-
-    public static boolean reliesOnNoAcls(BrokerConfig config) {
-        return false;
     }
 }
