@@ -42,6 +42,7 @@ import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.broker.request.MutationCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.quorum.QuorumState;
@@ -73,10 +74,10 @@ final class ControllerHandlers {
         var handlers = new ArrayList<Handler<?>>();
         handlers.add(ApiVersionsHandler.ofController(
                 () -> handlers, new Features(cluster::image, config.kraftVersion()), cluster, onNode));
-        handlers.add(new CreateTopicsHandler(call(controller::createTopics)));
+        handlers.add(new CreateTopicsHandler(new MutationCall<>(controller::createTopics)));
         handlers.add(new DeleteTopicsHandler(
-                call(controller::deleteTopics), cluster, config.booleanValue("delete.topic.enable")));
-        handlers.add(new CreatePartitionsHandler(call(controller::createPartitions)));
+                new MutationCall<>(controller::deleteTopics), cluster, config.booleanValue("delete.topic.enable")));
+        handlers.add(new CreatePartitionsHandler(new MutationCall<>(controller::createPartitions)));
         handlers.add(new ElectLeadersHandler(call(controller::electLeaders)));
         handlers.add(new AlterPartitionReassignmentsHandler(call(controller::alterPartitionReassignments)));
         handlers.add(new ListPartitionReassignmentsHandler(cluster));

@@ -18,7 +18,8 @@ import io.barnabas.storage.file.RealDisk;
 /**
  * The SCRAM users with which a new cluster begins. {@code kafka-storage.sh format --add-scram} writes their keys to a
  * file, as one batch of metadata records. The first active controller commits the users of its own file with the first
- * metadata. From then on, only the metadata counts.
+ * metadata. From then on, only the metadata counts for clients. The controllers of a quorum keep the file current, so
+ * that they can log in to each other before they have the metadata.
  */
 public final class InitialUsers {
     private static final String FILE = "users";

@@ -68,10 +68,10 @@ public final class MetadataVoter {
         });
         var quorum = quorum(config, clusterId, voters);
         if (transport == null) {
-            return new MetadataNode(node, JRaftQuorum.alone(quorum));
+            return VoterSecurity.prepare(new MetadataNode(node, JRaftQuorum.alone(quorum)), config);
         }
-        return new MetadataNode(
-                node, areFixed(config) ? JRaftQuorum.over(transport, quorum) : JRaftQuorum.changing(transport, quorum));
+        var member = areFixed(config) ? JRaftQuorum.over(transport, quorum) : JRaftQuorum.changing(transport, quorum);
+        return VoterSecurity.prepare(new MetadataNode(node, member), config);
     }
 
     /** Opens the metadata log of a node that is the only voter and is not running. */
