@@ -26,10 +26,9 @@ import org.apache.kafka.common.message.UpdateRaftVoterResponseData;
 final class ControllerScenarios {
     private static final int NOBODY = 77;
     /**
-     * APIs that only Kafka's controller has: the protocol of its quorum (1, 52–54, 59), forwarded requests (58), and
-     * changes of quotas and SCRAM credentials (49, 51).
+     * APIs that only Kafka's controller has: the protocol of its quorum (1, 52–54, 59) and forwarded requests (58).
      */
-    private static final Set<Integer> OF_KAFKAS_CONTROLLER = Set.of(1, 49, 51, 52, 53, 54, 58, 59);
+    private static final Set<Integer> OF_KAFKAS_CONTROLLER = Set.of(1, 52, 53, 54, 58, 59);
 
     private static final int FIRST_OF_OURS = 1_000;
 
