@@ -53,14 +53,14 @@ record Combination(Fault fault, Target target) {
         var roles = roles(nodes.controller());
         var replicas = new ArrayList<>(List.of(roles.leader()));
         IntStream.rangeClosed(1, Nodes.COUNT).filter(id -> id != roles.leader()).forEach(replicas::add);
-        var servers = nodes.bootstrapServers();
+        var entrance = nodes.entrance();
         var workloads = new LinkedHashMap<String, Workload>();
-        workloads.put("acks=all", new PlainWorkload(servers, name + "-plain", false));
-        workloads.put("idempotent", new PlainWorkload(servers, name + "-idempotent", true));
+        workloads.put("acks=all", new PlainWorkload(entrance, name + "-plain", false));
+        workloads.put("idempotent", new PlainWorkload(entrance, name + "-idempotent", true));
         var transactionalId = nodes.nameCoordinatedBy(roles.coordinators(), "__transaction_state", name + "-id");
         var group = nodes.nameCoordinatedBy(roles.coordinators(), "__consumer_offsets", name + "-offsets");
         workloads.put(
-                "transactional", new TransactionalWorkload(servers, name + "-transactional", transactionalId, group));
+                "transactional", new TransactionalWorkload(entrance, name + "-transactional", transactionalId, group));
         var readers = new ArrayList<Reader>();
         for (var workload : workloads.values()) {
             nodes.create(workload.topic, Workload.PARTITIONS, replicas);

@@ -19,6 +19,9 @@ import io.barnabas.compat.programs.InThisJvm;
  * write and read, and checks the results. It needs its own namespaces for network, mounts and processes.
  */
 public final class FaultMatrix {
+    static final String WARM_UP = "warm-up";
+    static final String RUN = "run";
+
     private static final String ROW = "%-17s %-12s %s%n";
     private static final Duration START = Duration.ofSeconds(60);
     private static final int MOST_NOTES = 5;
@@ -27,22 +30,25 @@ public final class FaultMatrix {
     private final Path home;
     private final Path logs;
     private final Passed passed;
+    private final Security security;
     private int startedClusters;
     private Nodes nodes;
 
-    private FaultMatrix(Path home, Path logs, Passed passed) {
+    private FaultMatrix(Path home, Path logs, Passed passed, Security security) {
+        this.security = security;
         this.home = home;
         this.logs = logs;
         this.passed = passed;
     }
 
-    /** Arguments: {@code --again}, and words; only combinations with one of the words in their name are run. */
+    /** Arguments: {@code --again}, {@code --secure}, and words; only combinations with one of the words in their name are run. */
     public static void main(String[] args) throws Exception {
         var home = Files.createTempDirectory("barnabas-faults");
         HostsFile.useInThisJvm(home.resolve("hosts"));
         InThisJvm.quiet();
         var words = new ArrayList<>(List.of(args));
         boolean again = words.remove("--again");
+        boolean isSecure = words.remove("--secure");
         var selected = Combination.all().stream()
                 .filter(combination -> words.isEmpty() || words.stream().anyMatch(combination.toString()::contains))
                 .toList();
@@ -52,14 +58,15 @@ public final class FaultMatrix {
             System.exit(2);
         }
         var results = Files.createDirectories(Path.of(System.getProperty("faults.results", "target/faults")));
-        var passed = new Passed(results.resolve("passed.txt"));
+        var passed = new Passed(results.resolve(isSecure ? "passed-secure.txt" : "passed.txt"));
         if (again) {
             passed.forget();
         }
         int exitCode = 1;
         try {
             Network.make();
-            exitCode = new FaultMatrix(home, results, passed).run(selected) == 0 ? 0 : 1;
+            var security = isSecure ? new FullSecurity(home.resolve("certificates")) : Security.NONE;
+            exitCode = new FaultMatrix(home, results, passed, security).run(selected) == 0 ? 0 : 1;
             Shell.run("rm -rf --one-file-system " + home);
         } catch (Exception | Error e) {
             e.printStackTrace();
@@ -103,7 +110,7 @@ public final class FaultMatrix {
                 startCluster(setup);
             }
             nodes.electPreferredLeaders();
-            verdicts = combination.run(nodes, "run" + began);
+            verdicts = combination.run(nodes, RUN + began);
         } catch (Exception | Error e) {
             System.out.printf(ROW, combination.fault(), combination.target(), "FAILED: " + e.getMessage());
             return false;
@@ -134,9 +141,10 @@ public final class FaultMatrix {
 
     /** Starts the cluster, and creates the topics of the coordinators with a first transaction. */
     private void startCluster(Setup setup) throws Exception {
-        nodes = new Nodes(product, home.resolve("cluster-" + ++startedClusters), setup);
-        nodes.create("warm-up", Workload.PARTITIONS, List.of(1, 2, 3));
-        var workload = new TransactionalWorkload(nodes.bootstrapServers(), "warm-up", "warm-up", "warm-up");
+        nodes = new Nodes(product, home.resolve("cluster-" + ++startedClusters), setup, security);
+        nodes.create(WARM_UP, Workload.PARTITIONS, List.of(1, 2, 3));
+        nodes.awaitFirstTopic();
+        var workload = new TransactionalWorkload(nodes.entrance(), WARM_UP, WARM_UP, WARM_UP);
         workload.start();
         Nodes.await(
                 "the first transaction",

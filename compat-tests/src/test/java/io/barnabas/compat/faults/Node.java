@@ -23,6 +23,7 @@ final class Node implements AutoCloseable {
     private final int id;
     private final int nodes;
     private final Product product;
+    private final Security security;
     private final Path home;
     private final List<Disk> disks = new ArrayList<>();
     /**
@@ -38,7 +39,9 @@ final class Node implements AutoCloseable {
     private Process broker;
     private List<Node> others = List.of();
 
-    Node(Product product, int id, int nodes, Path home, Map<String, String> settings) throws IOException {
+    Node(Product product, int id, int nodes, Path home, Map<String, String> settings, Security security)
+            throws IOException {
+        this.security = security;
         this.id = id;
         this.nodes = nodes;
         this.product = product;
@@ -98,11 +101,12 @@ final class Node implements AutoCloseable {
                 "controller.listener.names=CONTROLLER",
                 "log.dirs=" + disks.get(0).logDir() + "," + disks.get(1).logDir()));
         settings.forEach((key, value) -> lines.add(key + "=" + value));
+        security.ofNode(name()).forEach((key, value) -> lines.add(key + "=" + value));
         if (product == Product.BARNABAS) {
             lines.add("admin.listeners=");
         }
         Files.write(configFile(), lines);
-        product.format(configFile());
+        product.format(configFile(), null, security.firstUsers());
     }
 
     /** Replaces the failed disks by new ones. Precondition: the node is not running. */
@@ -112,7 +116,7 @@ final class Node implements AutoCloseable {
                 disk.replace();
             }
         }
-        product.format(configFile());
+        product.format(configFile(), null, security.firstUsers());
     }
 
     private Path configFile() {
@@ -121,6 +125,10 @@ final class Node implements AutoCloseable {
 
     int id() {
         return id;
+    }
+
+    Security security() {
+        return security;
     }
 
     List<Node> others() {

@@ -50,14 +50,16 @@ final class Nodes implements AutoCloseable {
 
     private final List<Node> nodes = new ArrayList<>();
     private final Setup setup;
+    private final Security security;
     private final Admin admin;
 
-    Nodes(Product product, Path home, Setup setup) throws Exception {
+    Nodes(Product product, Path home, Setup setup, Security security) throws Exception {
+        this.security = security;
         this.setup = setup;
         var settings = new HashMap<>(SETTINGS);
         settings.putAll(setup.settings());
         for (int id = 1; id <= COUNT; id++) {
-            nodes.add(new Node(product, id, COUNT, home.resolve("node-" + id), settings));
+            nodes.add(new Node(product, id, COUNT, home.resolve("node-" + id), settings, security));
             if (setup == Setup.PROXIES) {
                 node(id).addProxies();
             }
@@ -68,26 +70,35 @@ final class Nodes implements AutoCloseable {
             node.hosts().write(nodes);
             node.start();
         }
-        admin = Admin.create(Map.of(
-                "bootstrap.servers", bootstrapServers(),
-                "request.timeout.ms", 5_000,
-                "default.api.timeout.ms", 20_000,
-                "reconnect.backoff.max.ms", 500,
-                "socket.connection.setup.timeout.ms", 2_000));
+        var operator = entrance().of(Security.User.OPERATOR);
+        operator.put("default.api.timeout.ms", 20_000);
+        admin = Admin.create(operator);
         await(
                 "all brokers",
                 Duration.ofSeconds(60),
                 () -> admin.describeCluster().nodes().get().size() == COUNT
                         ? Optional.empty()
                         : Optional.of("missing"));
+        security.admitClients(admin);
     }
 
     Setup setup() {
         return setup;
     }
 
-    String bootstrapServers() {
-        return nodes.stream().map(Node::address).collect(Collectors.joining(","));
+    Entrance entrance() {
+        return new Entrance(nodes.stream().map(Node::address).collect(Collectors.joining(",")), security);
+    }
+
+    /** Waits until every node has a first topic, and thereby the users and ACLs that were created before it. */
+    void awaitFirstTopic() throws Exception {
+        for (var node : nodes) {
+            await("the first topic on " + node, Duration.ofSeconds(60), () -> {
+                try (var probe = Probe.connect(node, Node.PORT).orElse(null)) {
+                    return probe == null || probe.partitions().isEmpty() ? Optional.of("missing") : Optional.empty();
+                }
+            });
+        }
     }
 
     List<Node> all() {

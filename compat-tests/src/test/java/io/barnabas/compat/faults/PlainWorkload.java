@@ -13,14 +13,14 @@ final class PlainWorkload extends Workload {
 
     private final boolean idempotent;
 
-    PlainWorkload(String bootstrapServers, String topic, boolean idempotent) {
-        super(bootstrapServers, topic, "read_uncommitted");
+    PlainWorkload(Entrance entrance, String topic, boolean idempotent) {
+        super(entrance, topic, "read_uncommitted");
         this.idempotent = idempotent;
     }
 
     @Override
     void write() {
-        try (var producer = producer(Map.of("enable.idempotence", idempotent))) {
+        try (var producer = producer(Security.User.WRITER, Map.of("enable.idempotence", idempotent))) {
             for (long next = 0; !isStopped(); next++) {
                 long value = next;
                 producer.send(

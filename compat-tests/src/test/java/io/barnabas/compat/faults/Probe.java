@@ -6,9 +6,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -16,6 +20,9 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.MetadataResponse.PartitionMetadata;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.SaslAuthenticateRequest;
+import org.apache.kafka.common.requests.SaslAuthenticateResponse;
+import org.apache.kafka.common.requests.SaslHandshakeRequest;
 
 /** One connection to one node. Unlike an admin client, it never asks another node and never connects again. */
 final class Probe implements Closeable {
@@ -23,7 +30,7 @@ final class Probe implements Closeable {
     private static final short API_VERSIONS_VERSION = 3;
     private static final short METADATA_VERSION = 12;
 
-    private final Socket socket = new Socket();
+    private Socket socket = new Socket();
     private int requests;
 
     private Probe() {}
@@ -35,11 +42,25 @@ final class Probe implements Closeable {
         try {
             probe.socket.connect(new InetSocketAddress(node.ip(), port), TIMEOUT_MS);
             probe.socket.setSoTimeout(TIMEOUT_MS);
+            probe.socket = node.security().secure(probe.socket);
             probe.ask(new ApiVersionsRequest.Builder().build(API_VERSIONS_VERSION));
+            var login = node.security().plainLogin(port);
+            if (login.isPresent()) {
+                probe.logIn(login.get());
+            }
             return Optional.of(probe);
         } catch (IOException refused) {
             probe.close();
             return Optional.empty();
+        }
+    }
+
+    private void logIn(String message) throws IOException {
+        ask(new SaslHandshakeRequest.Builder(new SaslHandshakeRequestData().setMechanism("PLAIN")).build());
+        var login = new SaslAuthenticateRequestData().setAuthBytes(message.getBytes(StandardCharsets.UTF_8));
+        var response = (SaslAuthenticateResponse) ask(new SaslAuthenticateRequest.Builder(login).build());
+        if (response.error() != Errors.NONE) {
+            throw new IllegalStateException("The login of a probe was refused: " + response.errorMessage());
         }
     }
 

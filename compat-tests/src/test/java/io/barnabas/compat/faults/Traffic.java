@@ -19,9 +19,10 @@ public final class Traffic implements AutoCloseable {
 
     /** Creates the topics and starts the clients. */
     public Traffic(Admin admin, String bootstrapServers, int replicas) throws ExecutionException, InterruptedException {
+        var entrance = new Entrance(bootstrapServers, Security.NONE);
         workloads = List.of(
-                new PlainWorkload(bootstrapServers, "idempotent", true),
-                new TransactionalWorkload(bootstrapServers, "transactional", "writer", "offsets-of-writer"));
+                new PlainWorkload(entrance, "idempotent", true),
+                new TransactionalWorkload(entrance, "transactional", "writer", "offsets-of-writer"));
         for (var workload : workloads) {
             admin.createTopics(List.of(new NewTopic(workload.topic, Workload.PARTITIONS, (short) replicas)))
                     .all()

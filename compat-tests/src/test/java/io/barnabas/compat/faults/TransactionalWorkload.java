@@ -28,8 +28,8 @@ final class TransactionalWorkload extends Workload {
     private final Set<Long> committed = new TreeSet<>();
     private final Set<Long> inDoubt = new TreeSet<>();
 
-    TransactionalWorkload(String bootstrapServers, String topic, String transactionalId, String group) {
-        super(bootstrapServers, topic, "read_committed");
+    TransactionalWorkload(Entrance entrance, String topic, String transactionalId, String group) {
+        super(entrance, topic, "read_committed");
         this.transactionalId = transactionalId;
         this.group = group;
     }
@@ -38,7 +38,7 @@ final class TransactionalWorkload extends Workload {
     void write() {
         long number = 0;
         while (!isStopped()) {
-            try (var producer = producer(Map.of("transactional.id", transactionalId))) {
+            try (var producer = producer(Security.User.TRANSACTOR, Map.of("transactional.id", transactionalId))) {
                 producer.initTransactions();
                 while (!isStopped()) {
                     number++;

@@ -24,13 +24,13 @@ abstract class Workload {
 
     final History history = new History();
     final String topic;
-    private final String bootstrapServers;
+    private final Entrance entrance;
     private final String isolationLevel;
     private final Thread thread;
     private volatile boolean stopped;
 
-    Workload(String bootstrapServers, String topic, String isolationLevel) {
-        this.bootstrapServers = bootstrapServers;
+    Workload(Entrance entrance, String topic, String isolationLevel) {
+        this.entrance = entrance;
         this.topic = topic;
         this.isolationLevel = isolationLevel;
         this.thread = new Thread(this::runToTheEnd, topic);
@@ -74,46 +74,22 @@ abstract class Workload {
         }
     }
 
-    KafkaProducer<Void, Long> producer(Map<String, ?> settings) {
-        var all = new HashMap<String, Object>(Map.of(
-                "bootstrap.servers",
-                bootstrapServers,
-                "acks",
-                "all",
-                "linger.ms",
-                2,
-                "delivery.timeout.ms",
-                DELIVERY_MS,
-                "request.timeout.ms",
-                5_000,
-                "max.block.ms",
-                DELIVERY_MS,
-                "reconnect.backoff.max.ms",
-                500,
-                "socket.connection.setup.timeout.ms",
-                2_000));
+    KafkaProducer<Void, Long> producer(Security.User user, Map<String, ?> settings) {
+        var all = entrance.of(user);
+        all.put("acks", "all");
+        all.put("linger.ms", 2);
+        all.put("delivery.timeout.ms", DELIVERY_MS);
+        all.put("max.block.ms", DELIVERY_MS);
         all.putAll(settings);
         return new KafkaProducer<>(all, (topic, nothing) -> null, new LongSerializer());
     }
 
     KafkaConsumer<byte[], Long> consumer(Map<String, ?> settings) {
-        var all = new HashMap<String, Object>(Map.of(
-                "bootstrap.servers",
-                bootstrapServers,
-                "isolation.level",
-                isolationLevel,
-                "auto.offset.reset",
-                "earliest",
-                "enable.auto.commit",
-                false,
-                "request.timeout.ms",
-                5_000,
-                "default.api.timeout.ms",
-                60_000,
-                "reconnect.backoff.max.ms",
-                500,
-                "socket.connection.setup.timeout.ms",
-                2_000));
+        var all = entrance.of(Security.User.READER);
+        all.put("isolation.level", isolationLevel);
+        all.put("auto.offset.reset", "earliest");
+        all.put("enable.auto.commit", false);
+        all.put("default.api.timeout.ms", 60_000);
         all.putAll(settings);
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new LongDeserializer());
     }
