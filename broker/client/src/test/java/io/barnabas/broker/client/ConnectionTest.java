@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -17,6 +18,9 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.CreateTopicsResponse;
+import io.barnabas.protocol.message.DeleteGroupsRequest;
+import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -85,12 +89,46 @@ class ConnectionTest {
         assertEquals(4, requests.size());
     }
 
+    @Test
+    void theNextRequestWaitsForTheThrottleTime() throws Exception {
+        talk(
+                request -> request.api() == ApiKey.API_VERSIONS.id()
+                        ? frame(request.correlationId(), versions(), 3)
+                        : frame(request.correlationId(), new DeleteGroupsResponse().throttleTimeMs(200), 0),
+                client -> {
+                    var earliest = Deadline.in(200);
+                    client.ask(1, new DeleteGroupsRequest());
+                    client.ask(1, new DeleteGroupsRequest());
+                    assertTrue(earliest.hasPassed());
+                });
+    }
+
+    @Test
+    void aTopicThatAQuotaHasRefusedIsCreatedAfterThePause() throws Exception {
+        talk(
+                request -> {
+                    if (request.api() == ApiKey.API_VERSIONS.id()) {
+                        return frame(request.correlationId(), versions(), 3);
+                    }
+                    var error = requests.size() == 2 ? ErrorCode.THROTTLING_QUOTA_EXCEEDED : ErrorCode.NONE;
+                    var result = new CreateTopicsResponse.CreatableTopicResult().errorCode(error.code());
+                    var response = new CreateTopicsResponse().throttleTimeMs(1).topics(List.of(result));
+                    return frame(request.correlationId(), response, request.version());
+                },
+                client -> new TopicAdmin(client).create("t", 1, 1, List.of(), Map.of()));
+        assertEquals(3, requests.size());
+    }
+
     private static ApiVersionsResponse versions() {
         var keys = new ArrayList<ApiVersionsResponse.ApiVersion>();
         keys.add(new ApiVersionsResponse.ApiVersion()
                 .apiKey(ApiKey.API_VERSIONS.id())
                 .maxVersion((short) 1));
         keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.LIST_GROUPS.id()));
+        keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.DELETE_GROUPS.id()));
+        keys.add(new ApiVersionsResponse.ApiVersion()
+                .apiKey(ApiKey.CREATE_TOPICS.id())
+                .maxVersion((short) 4));
         return new ApiVersionsResponse().apiKeys(keys);
     }
 

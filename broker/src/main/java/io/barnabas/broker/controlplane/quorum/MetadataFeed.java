@@ -68,17 +68,6 @@ public final class MetadataFeed {
         metadata.listen(change -> waiting.forEach(Poll::endIfReady));
     }
 
-    /** For controllers with one listener. */
-    public MetadataFeed(
-            CommittedMetadata metadata,
-            Supplier<Lead> lead,
-            String clusterId,
-            Supplier<SortedMap<Integer, HostPort>> controllers,
-            Timer timer,
-            Executor encoder) {
-        this(metadata, lead, clusterId, listener -> controllers.get(), timer, encoder);
-    }
-
     /** Tells the nodes that ask here which controller is active now. */
     public void leadChanged() {
         waiting.forEach(Poll::endIfReady);

@@ -54,17 +54,6 @@ public final class VoterChanges {
             short kraftVersion,
             String listenerName,
             Supplier<SortedMap<Integer, HostPort>> addresses,
-            Timer timer) {
-        this(node, nodeId, clusterId, kraftVersion, listenerName, addresses, name -> null, timer);
-    }
-
-    public VoterChanges(
-            MetadataNode node,
-            int nodeId,
-            String clusterId,
-            short kraftVersion,
-            String listenerName,
-            Supplier<SortedMap<Integer, HostPort>> addresses,
             Function<String, SecurityProtocol> protocols,
             Timer timer) {
         this.protocols = protocols;

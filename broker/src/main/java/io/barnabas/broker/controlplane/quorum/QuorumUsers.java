@@ -1,0 +1,119 @@
+package io.barnabas.broker.controlplane.quorum;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.SettingsException;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.ScramImage;
+import io.barnabas.protocol.metadata.UserScramCredentialRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets controllers log in to each other with SCRAM, although its users are in the metadata on which they must agree
+ * first. A controller keeps the file of the {@link InitialUsers} up to date, and checks logins against it until it has
+ * loaded the metadata. Any thread.
+ */
+public final class QuorumUsers {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumUsers.class);
+    private static final String MECHANISM = "sasl.mechanism.controller.protocol";
+
+    private final BrokerConfig config;
+    private final Consumer<MetadataChange> logins;
+    /** The content of the file; null on a node that needs no other controller's login to load the metadata. */
+    private ScramImage stored;
+
+    private MetadataChange newest;
+    private boolean isLoaded;
+
+    /**
+     * Passes on the users of the file.
+     *
+     * @param logins gets the metadata whose users count
+     * @throws SettingsException if no other controller could log in to this one
+     */
+    public QuorumUsers(BrokerConfig config, Consumer<MetadataChange> logins) {
+        this.config = config;
+        this.logins = logins;
+        if (config.isController() && !config.isSingleVoter()) {
+            var change = MetadataChange.of(MetadataImage.EMPTY, read(config), 0);
+            stored = change.after().scram();
+            logins.accept(change);
+        }
+    }
+
+    private static List<UserScramCredentialRecord> read(BrokerConfig config) {
+        try {
+            var users = InitialUsers.read(config);
+            var folders = new MetadataFolders(config.metadataLogDir());
+            if (users.isEmpty() && !folders.isOursInUse()) {
+                users = new KafkaSecrets(folders).initialUsers();
+            }
+            // A controller that joins a cluster fetches the metadata itself, as brokers do.
+            if (!config.quorumVoters().isEmpty() || !InitialVoters.isNone(config)) {
+                requireUser(config, users);
+            }
+            return users;
+        } catch (IOException e) {
+            throw new SettingsException("The users of this controller cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private static void requireUser(BrokerConfig config, List<UserScramCredentialRecord> users) {
+        var listener = config.controllerListenerNames().get(0);
+        var scram = config.securityOf(listener).text(MECHANISM).flatMap(Scram::named);
+        if (scram.isPresent()
+                && config.securityProtocol(listener).usesSasl()
+                && users.stream()
+                        .noneMatch(user -> user.mechanism() == scram.get().type())) {
+            throw new SettingsException("The controllers log in to each other with "
+                    + scram.get().mechanism()
+                    + ", but this one knows no such user, so it cannot join the quorum. Format"
+                    + " each controller with --add-scram for the controllers' users, or set " + MECHANISM
+                    + " to another mechanism until they exist.");
+        }
+    }
+
+    public synchronized void apply(MetadataChange change) {
+        if (stored == null) {
+            logins.accept(change);
+        } else if (isLoaded) {
+            logins.accept(change);
+            store(change.after().scram());
+        } else {
+            newest = change;
+        }
+    }
+
+    /** The node has the metadata that was committed when it started. */
+    public synchronized void loaded() {
+        isLoaded = true;
+        if (newest != null) {
+            apply(newest);
+            newest = null;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An image keeps the same object until it changes.
+    private void store(ScramImage users) {
+        var before = stored;
+        stored = users;
+        if (users == before || users.equals(before)) {
+            return;
+        }
+        try {
+            InitialUsers.write(
+                    config,
+                    users.users().stream()
+                            .flatMap(user -> users.credentials(user).stream())
+                            .toList());
+        } catch (IOException e) {
+            LOG.warn("After its next start, this controller will know the former users until it has the metadata", e);
+        }
+    }
+}
