@@ -64,7 +64,7 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
         this.loginThread = loginThread;
         this.closings = closings;
         this.responses = responses;
-        this.nextRenewalNanos = listener.clock().nanoTime();
+        this.nextRenewalNanos = listener.nanoTime();
     }
 
     /** Names the handlers in front of this one, which treat a connection differently after its login. */
@@ -107,7 +107,7 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
     }
 
     private void checkSession(Frame frame) {
-        long nowNanos = listener.clock().nanoTime();
+        long nowNanos = listener.nanoTime();
         if (isHandshake(frame) && nowNanos - nextRenewalNanos >= 0) {
             nextRenewalNanos = nowNanos + BETWEEN_RENEWALS_NANOS;
             step(frame);

@@ -129,8 +129,10 @@ public final class Login implements AutoCloseable {
         var wanted = ((SaslHandshakeRequest) request.message()).mechanism();
         var response = new SaslHandshakeResponse().mechanisms(listener.mechanismNames());
         if (!listener.mechanisms().containsKey(wanted)) {
+            response.errorCode(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code());
             return new Reply.Refused(
-                    request.answer(response.errorCode(ErrorCode.UNSUPPORTED_SASL_MECHANISM.code())),
+                    // As in Kafka, a client that logs in again gets no response.
+                    previous == null ? request.answer(response) : null,
                     "Unsupported SASL mechanism" + (MECHANISM.matcher(wanted).matches() ? " " + wanted : "")
                             + "; this listener has " + String.join(", ", listener.mechanismNames()));
         }
@@ -226,7 +228,7 @@ public final class Login implements AutoCloseable {
     }
 
     private Session session(Principal principal, OptionalLong lifetimeMs) {
-        long nowNanos = listener.clock().nanoTime();
+        long nowNanos = listener.nanoTime();
         return new Session(
                 mechanism,
                 principal,

@@ -40,6 +40,11 @@ public record SecuredListener(
         }
     }
 
+    /** The time by which sessions end. */
+    public long nanoTime() {
+        return clock.nanoTime();
+    }
+
     List<String> mechanismNames() {
         return List.copyOf(mechanisms.keySet());
     }
