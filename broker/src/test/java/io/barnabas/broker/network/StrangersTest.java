@@ -17,6 +17,7 @@ import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.HeartbeatRequest;
 import io.barnabas.protocol.wire.WireWriter;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +133,39 @@ class StrangersTest {
         listener.pass(2 * Stranger.LOGIN_MS);
         assertTrue(works(node));
         assertEquals(1, listener.nodes.size());
+    }
+
+    /** The test stands in for the handlers of TLS, which report the end of the handshake. */
+    @Test
+    void theTlsHandshakeIsTheLoginOfAListenerWithoutSasl() {
+        try (var tls = withProtocol("SSL")) {
+            var clients = Stream.generate(tls::connect).limit(MOST + 2).toList();
+            assertFalse(clients.get(1).isOpen());
+            clients.get(2).channel.pipeline().fireUserEventTriggered(SslHandshakeCompletionEvent.SUCCESS);
+            assertFalse(works(clients.get(3)));
+            tls.pass(Stranger.LOGIN_MS);
+            assertEquals(1, tls.limits.connectionCount());
+            assertTrue(works(clients.get(2)));
+            assertEquals(1, tls.counts().successful().sum());
+        }
+    }
+
+    @Test
+    void saslHasItsOwnTimeAfterTheTlsHandshake() {
+        try (var tls = withProtocol("SASL_SSL")) {
+            var client = tls.connect();
+            tls.pass(Stranger.LOGIN_MS - 1);
+            client.channel.pipeline().fireUserEventTriggered(SslHandshakeCompletionEvent.SUCCESS);
+            tls.pass(Stranger.LOGIN_MS - 1);
+            assertTrue(client.isOpen());
+            tls.pass(1);
+            assertFalse(client.isOpen());
+        }
+    }
+
+    private static GuardedListener withProtocol(String protocol) {
+        return new GuardedListener(
+                Map.of("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:" + protocol));
     }
 
     @Test
