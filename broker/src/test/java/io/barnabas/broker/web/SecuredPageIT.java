@@ -62,7 +62,7 @@ class SecuredPageIT {
             "/api/topics",
             "/api/groups",
             "/api/topic?name=NAME",
-            "/api/records?topic=NAME&from=beginning",
+            "/api/records?topic=NAME&from=beginning&limit=10",
             "/api/record?topic=NAME&partition=0&offset=0",
             "/api/download?topic=NAME&partition=0&offset=0&part=value",
             "/api/group?id=NAME",
