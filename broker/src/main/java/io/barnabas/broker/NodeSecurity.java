@@ -7,6 +7,7 @@ import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.controlplane.NodeConfig;
+import io.barnabas.broker.controlplane.quorum.QuorumUsers;
 import io.barnabas.broker.network.Guards;
 import io.barnabas.broker.network.peer.PeerSecurity;
 import io.barnabas.broker.network.tls.AdminTls;
@@ -30,6 +31,7 @@ final class NodeSecurity implements AutoCloseable {
     private final Optional<AdminTls> adminTls;
     private final Optional<String> metricsToken;
     private final SecretCheck secretCheck;
+    private final QuorumUsers users;
     private final Acls acls;
     private final PeerSecurity toBrokers;
     private final PeerSecurity toControllers;
@@ -42,6 +44,7 @@ final class NodeSecurity implements AutoCloseable {
         try {
             var tls = parts.add(NodeTls.start(config, telemetry, clock::nowMs));
             var logins = parts.add(Logins.of(config, telemetry, clock));
+            users = new QuorumUsers(config, logins::apply);
             guards = new Guards(tls, logins, Quotas.of(config, telemetry, clock));
             adminTls = config.adminListeners().stream().anyMatch(AdminListener::usesTls)
                     ? Optional.of(parts.add(new AdminTls(config, telemetry, clock::nowMs)))
@@ -79,7 +82,7 @@ final class NodeSecurity implements AutoCloseable {
     void apply(MetadataChange change) {
         acls.apply(change);
         secretCheck.apply(change);
-        guards.logins().apply(change);
+        users.apply(change);
         guards.quotas().apply(change);
         if (!change.configs(ConfigsImage.ResourceType.BROKER).isEmpty()) {
             var current = nodeConfig.at(change.after());
@@ -91,6 +94,7 @@ final class NodeSecurity implements AutoCloseable {
 
     /** The node has the metadata that was committed when it started. */
     void loaded() {
+        users.loaded();
         acls.loaded();
     }
 
