@@ -113,9 +113,15 @@ public final class Handshake {
         return new Step(greeting, greetingVersion);
     }
 
-    /** Whether {@link #after} may compute for long with this response, or wait for a token endpoint or a KDC. */
+    /**
+     * Whether {@link #after} may compute for long with this response, or wait for a token endpoint or a KDC. With a
+     * refusal it does not, so its reason is known before the end of the connection.
+     */
     public boolean mayBlock(ApiMessage response) {
-        return mechanism != null && !(response instanceof ApiVersionsResponse);
+        return mechanism != null
+                && ((response instanceof SaslHandshakeResponse offer && offer.errorCode() == ErrorCode.NONE.code())
+                        || (response instanceof SaslAuthenticateResponse answer
+                                && answer.errorCode() == ErrorCode.NONE.code()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.barnabas.broker.network.peer;
 
+import io.barnabas.protocol.wire.ApiMessage;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -126,8 +127,8 @@ class RefusedNodeIT {
             this(changes, address("CONTROLLER"));
         }
 
-        PeerException failure(Lane lane) {
-            var sent = peers.send(1, lane, new MetadataFeedRequest(), LONG_MS).toCompletableFuture();
+        PeerException failure(Lane lane, ApiMessage request) {
+            var sent = peers.send(1, lane, request, LONG_MS).toCompletableFuture();
             return assertInstanceOf(
                     PeerException.class,
                     assertThrows(ExecutionException.class, sent::get).getCause());
@@ -147,7 +148,7 @@ class RefusedNodeIT {
         try (var log = CapturedLog.of("io.barnabas.broker.network.peer");
                 var links = new Links(changes)) {
             for (var lane : List.of(Lane.CONTROL, Lane.BULK, Lane.CONTROL)) {
-                assertFalse(links.failure(lane).mayHaveArrived());
+                assertFalse(links.failure(lane, new MetadataFeedRequest()).mayHaveArrived());
             }
             var lifeline = links.lifelines.connect(1, address("CONTROLLER")).toCompletableFuture();
             var failure = lifeline.handle((line, cause) -> cause).join();
@@ -197,7 +198,7 @@ class RefusedNodeIT {
         var plaintext = Map.of("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
         try (var log = CapturedLog.of(Refusals.class.getName());
                 var links = new Links(plaintext, address("OPEN"))) {
-            Wait.until(() -> links.failure(Lane.CONTROL).getMessage().contains("requires a login"));
+            Wait.until(() -> links.failure(Lane.CONTROL, new DescribeClusterRequest()).getMessage().contains("requires a login"));
             assertEquals(1, log.lines("listener.security.protocol.map").size());
         }
     }

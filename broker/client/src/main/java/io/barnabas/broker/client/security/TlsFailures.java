@@ -18,8 +18,9 @@ import io.barnabas.broker.client.security.RefusalException.Kind;
 public final class TlsFailures {
     private static final int MAX_CAUSES = 16;
     private static final Pattern WRONG_HOST = Pattern.compile("no subject alternative|no name matching");
+    /** BoringSSL reports some certificates that it does not trust as an internal error. */
     private static final Pattern ABOUT_OUR_CERTIFICATE =
-            Pattern.compile("alert.*(certificate|unknown_ca|access_denied|decrypt_error)");
+            Pattern.compile("alert.*(certificate|unknown_ca|access_denied|decrypt_error|internal_error)");
     private static final Pattern NOTHING_IN_COMMON = Pattern.compile(
             "protocol_version|handshake_failure|insufficient_security|no appropriate protocol|unsupported_protocol");
     private static final Pattern NOT_TLS =
