@@ -15,9 +15,8 @@ import io.barnabas.broker.client.security.SettingsException;
  */
 public final class PrincipalRules {
     private static final String PART = "((?:[^\\\\/]++|\\\\.)*+)";
-    /** As in Kafka, anything may follow the letter that changes the case. */
     private static final Pattern NEXT =
-            Pattern.compile("\\G\\s*(?:(DEFAULT)\\s*|RULE:" + PART + "/" + PART + "/([LU]?)[^,]*)?(?:,|$)");
+            Pattern.compile("\\G\\s*(?:(DEFAULT)|RULE:" + PART + "/" + PART + "/([LU]?))?\\s*(?:,|$)");
 
     private static final Pattern ESCAPE_OR_GROUP = Pattern.compile("\\\\.|\\$(\\d)");
 

@@ -3,12 +3,16 @@ package io.barnabas.broker.config;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 import io.barnabas.broker.text.Escapes;
 
 /** Says why a certificate or a handshake was refused. */
 public final class TlsFailures {
     private static final int MAX_CHARS = 300;
+    private static final Pattern OF_BORING_SSL =
+            Pattern.compile("error:\\w+:SSL routines:OPENSSL_internal:(\\w+_ALERT_)?(\\w+)");
 
     private TlsFailures() {}
 
@@ -26,8 +30,14 @@ public final class TlsFailures {
         if (root instanceof CertificateNotYetValidException) {
             return "the certificate is not valid yet, " + words;
         }
-        return root instanceof CertPathBuilderException
-                ? "the truststore has no authority that issued the certificate"
-                : words.replaceFirst("^error:\\w+:SSL routines:OPENSSL_internal:", "");
+        if (root instanceof CertPathBuilderException) {
+            return "the truststore has no authority that issued the certificate";
+        }
+        var code = OF_BORING_SSL.matcher(words);
+        if (!code.matches()) {
+            return words;
+        }
+        var name = code.group(2).toLowerCase(Locale.ROOT);
+        return code.group(1) == null ? name.replace('_', ' ') : "Received fatal alert: " + name;
     }
 }

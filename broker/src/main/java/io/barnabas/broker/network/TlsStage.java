@@ -3,14 +3,18 @@ package io.barnabas.broker.network;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
+import javax.net.ssl.SSLHandshakeException;
+
 import io.barnabas.broker.config.TlsMaterial;
 import io.barnabas.broker.network.tls.ListenerTls;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.request.Connection;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
 
 /**
@@ -22,6 +26,8 @@ import io.netty.handler.ssl.SslHandler;
 final class TlsStage extends ChannelDuplexHandler {
     /** Responses wait in {@link TlsWrites}, so more than this can only be answers of the TLS engine itself. */
     private static final long MAX_UNSENT_BYTES = 2L * TlsWrites.PIECE_BYTES;
+    /** A record with the fatal alert handshake_failure (RFC 8446, section 6). */
+    private static final byte[] HANDSHAKE_FAILURE = {21, 3, 3, 0, 2, 2, 40};
 
     private final Connection connection;
     private final ListenerTls tls;
@@ -34,6 +40,7 @@ final class TlsStage extends ChannelDuplexHandler {
     private TlsWrites writes;
     private int runningTasks;
     private boolean paused;
+    private boolean hasAnswered;
 
     private TlsStage(Connection connection, ListenerTls tls, ClosingLog closings, Executor handshakeThreads) {
         this.connection = connection;
@@ -139,6 +146,25 @@ final class TlsStage extends ChannelDuplexHandler {
             paused = false;
             context.channel().config().setAutoRead(true);
         }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        hasAnswered |= message instanceof ByteBuf bytes && bytes.isReadable();
+        context.write(message, promise);
+    }
+
+    /**
+     * Netty loses BoringSSL's alert if a task refuses the client's hello, as for lack of a common cipher suite. Without
+     * an alert, a Java client would retry until its timeout.
+     */
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        if (!hasAnswered && ssl != null && ssl.handshakeFuture().cause() instanceof SSLHandshakeException) {
+            hasAnswered = true;
+            context.writeAndFlush(Unpooled.copiedBuffer(HANDSHAKE_FAILURE));
+        }
+        context.close(promise);
     }
 
     /** Netty's handler asks for more while it has no whole record, even if the reading was stopped. */

@@ -22,7 +22,7 @@ import io.netty.util.AttributeKey;
 @SuppressWarnings("FutureReturnValueIgnored") // Outcomes arrive through the promises that are passed.
 final class TlsWrites extends ChannelOutboundHandlerAdapter {
     /** Whole TLS records of 16 KiB. Encrypted, a piece still fits into a pooled buffer of 256 KiB. */
-    static final int PIECE_BYTES = Integer.getInteger("piece", 15) * (16 << 10);
+    static final int PIECE_BYTES = 15 * (16 << 10);
 
     private static final AttributeKey<Boolean> ENCRYPTS = AttributeKey.valueOf(TlsWrites.class, "encrypts");
 

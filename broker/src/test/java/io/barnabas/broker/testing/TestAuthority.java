@@ -10,11 +10,17 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -32,7 +38,7 @@ public final class TestAuthority {
         JKS,
         PKCS12,
         PEM,
-        /** PEM in the settings themselves, on one line. */
+        /** PEM in the settings themselves, with each entry on one line. */
         INLINE
     }
 
@@ -148,6 +154,21 @@ public final class TestAuthority {
             return bundle.getPrivateKeyPEM();
         }
 
+        /** The key in the encrypted form of PKCS#8 that Kafka reads on every JDK. */
+        public String encryptedKeyPem(String password) {
+            var algorithm = "PBEWithSHA1AndDESede";
+            byte[] encrypted = unchecked(() -> {
+                var cipher = Cipher.getInstance(algorithm);
+                cipher.init(
+                        Cipher.ENCRYPT_MODE,
+                        SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(password.toCharArray())));
+                byte[] bytes = cipher.doFinal(bundle.getKeyPair().getPrivate().getEncoded());
+                return new EncryptedPrivateKeyInfo(cipher.getParameters(), bytes).getEncoded();
+            });
+            return "-----BEGIN ENCRYPTED PRIVATE KEY-----\n"
+                    + Base64.getEncoder().encodeToString(encrypted) + "\n-----END ENCRYPTED PRIVATE KEY-----\n";
+        }
+
         public String chainPem() {
             return bundle.getCertificatePathPEM();
         }
@@ -204,7 +225,8 @@ public final class TestAuthority {
     }
 
     private static String oneLine(String pem) {
-        return pem.strip().replaceAll("\\s+", " ");
+        // Kafka reads only one entry from each line.
+        return pem.strip().replaceAll("\\s+", " ").replace("- -----BEGIN", "-\n-----BEGIN");
     }
 
     private static <T> T unchecked(Callable<T> task) {

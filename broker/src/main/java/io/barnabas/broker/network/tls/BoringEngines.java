@@ -1,6 +1,7 @@
 package io.barnabas.broker.network.tls;
 
-import java.security.PrivateKey;
+import java.security.Key;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,9 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLException;
+import javax.net.ssl.X509TrustManager;
 
+import io.barnabas.broker.client.security.KeyStores.Identity;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.TlsFailures;
 import io.barnabas.broker.config.TlsMaterial;
@@ -70,7 +73,7 @@ final class BoringEngines implements Engines {
             return Optional.of(
                     "BoringSSL is missing. " + NativeLibraries.whyMissing("TLS", OpenSsl.unavailabilityCause()));
         }
-        if (!material.identities().stream().allMatch(identity -> isSupported(identity.key()))) {
+        if (!keysOf(material).allMatch(BoringEngines::isSupported)) {
             return Optional.of("BoringSSL takes only RSA keys, and EC keys of up to " + MAX_CURVE_BITS + " bits");
         }
         if (material.protocols().contains(TlsMaterial.TLS_1_3)
@@ -83,7 +86,16 @@ final class BoringEngines implements Engines {
                 .map(cipher -> "BoringSSL lacks " + cipher);
     }
 
-    private static boolean isSupported(PrivateKey key) {
+    /** The keys of clients are not known yet. They are usually of the same kind as that of their authority. */
+    private static Stream<Key> keysOf(TlsMaterial material) {
+        var manager = (X509TrustManager) material.trustManagers().getTrustManagers()[0];
+        var ofAuthorities = Stream.of(manager.getAcceptedIssuers())
+                .filter(authority -> material.trusted().isPresent())
+                .map(X509Certificate::getPublicKey);
+        return Stream.concat(material.identities().stream().map(Identity::key), ofAuthorities);
+    }
+
+    private static boolean isSupported(Key key) {
         return key instanceof ECKey curve
                 ? curve.getParams().getOrder().bitLength() <= MAX_CURVE_BITS
                 : key.getAlgorithm().equals("RSA");

@@ -8,7 +8,6 @@ import java.util.function.LongSupplier;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.TlsListener;
 import io.barnabas.broker.telemetry.Telemetry;
-import io.barnabas.storage.runtime.Clock;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 
@@ -26,10 +25,6 @@ public final class NodeTls implements AutoCloseable {
         this.listeners = Map.copyOf(listeners);
         this.renewals = Map.copyOf(renewals);
         threads = renewals.isEmpty() ? null : new TlsThreads(this.renewals.values());
-    }
-
-    public static NodeTls of(BrokerConfig config, Telemetry telemetry, Clock clock) {
-        return start(config, telemetry, clock::nowMs);
     }
 
     /**

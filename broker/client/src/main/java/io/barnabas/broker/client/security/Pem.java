@@ -26,7 +26,7 @@ import javax.crypto.spec.PBEKeySpec;
  * properties file, and other text may stand between the entries.
  */
 final class Pem {
-    private static final Pattern BOUNDARY = Pattern.compile("-(BEGIN|END)\\s+([A-Z0-9][A-Z0-9\\s]{0,40})-+");
+    private static final Pattern BOUNDARY = Pattern.compile("-(BEGIN|END)\\s+([A-Z0-9][A-Z0-9\\s]{0,40})-{1,5}");
     private static final Pattern BLANKS = Pattern.compile("\\s+");
     private static final String PLAIN_KEY = "PRIVATE KEY";
     private static final String ENCRYPTED_KEY = "ENCRYPTED PRIVATE KEY";
