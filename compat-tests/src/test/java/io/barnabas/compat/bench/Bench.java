@@ -20,6 +20,10 @@ import io.barnabas.compat.cluster.Product;
  */
 public final class Bench {
     private static final int LATENCY_ROUNDS = 3;
+    private static final int FETCH_PASSES = 4;
+    /** The JDK's ciphers are slow until its second compiler has reached them. */
+    private static final int TLS_WARM_UPS = 3;
+
     private static final int TRAFFIC_S = 10;
     private static final int TRANSACTIONS_S = 5;
     /** A strong reference. Without it, the logger could be collected and lose its level. */
@@ -83,6 +87,8 @@ public final class Bench {
         if (!loads.isEmpty() || !joins.isEmpty() || isWanted("latency")) {
             loaded(loads, joins);
         }
+        overTls();
+        var ofAcls = new ManyAcls(home, rounds, scale).run(this::isWanted);
         clusters();
         fresh("cold-start", FreshStart::coldStart, 1);
         fresh("idle", FreshStart::idle, 0);
@@ -93,10 +99,10 @@ public final class Bench {
         fresh("failover", Failover::run, 0);
         fresh("catch-up", CatchUp::coldData, 0);
         System.out.println();
-        System.out.print(figures.table());
+        Stream.of(figures, ofAcls).filter(some -> !some.isEmpty()).forEach(some -> System.out.print(some.table()));
         var file = Files.createDirectories(Path.of(System.getProperty("bench.results", "target/bench")))
                 .resolve("results.json");
-        Files.writeString(file, figures.json().toPrettyString());
+        Files.writeString(file, figures.json().setAll(ofAcls.json()).toPrettyString());
         System.out.println("every round: " + file.toAbsolutePath());
     }
 
@@ -113,7 +119,7 @@ public final class Bench {
             loads.add(RawProduce.forced(partitions, scaled(36_000)));
             loads.add(RawProduce.forcedAgainstUnforced(partitions, scaled(60_000)));
         }
-        loads.add(new RawFetch());
+        loads.add(new RawFetch("fetch", FETCH_PASSES));
         loads.add(new OffsetCommit(scaled(60_000)));
         loads.add(new Transactions(scaled(TRANSACTIONS_S)));
         loads.add(GroupTraffic.classic(scaled(TRAFFIC_S)));
@@ -139,7 +145,7 @@ public final class Bench {
                 var ours = Contender.started(Product.BARNABAS, home.resolve("barnabas"))) {
             var contenders = List.of(other, ours);
             for (var load : loads) {
-                measure(load, contenders);
+                measure(load, contenders, 1);
             }
             for (var join : joins) {
                 joined(join, contenders);
@@ -150,6 +156,28 @@ public final class Bench {
                         "after all loads, RSS, MiB",
                         contender.product(),
                         contender.cpu().residentMib());
+            }
+        }
+    }
+
+    /** Like {@link #loaded}, but both brokers have a listener with TLS and the same certificate. */
+    private void overTls() throws Exception {
+        var loads = Stream.of(
+                        RawProduce.of("tls-produce-16x1024", 16, 1024, scaled(40_000))
+                                .perGib(),
+                        RawProduce.of("tls-produce-256x1024", 256, 1024, scaled(4_000))
+                                .perGib(),
+                        new RawFetch("tls-fetch", Math.max(1, scaled(FETCH_PASSES))))
+                .filter(load -> isWanted(load.name()))
+                .toList();
+        if (loads.isEmpty()) {
+            return;
+        }
+        var tls = new BenchTls(home.resolve("certificates"));
+        try (var other = Contender.started(baseline, home.resolve("other-tls"), tls);
+                var ours = Contender.started(Product.BARNABAS, home.resolve("barnabas-tls"), tls)) {
+            for (var load : loads) {
+                measure(load, List.of(other, ours), TLS_WARM_UPS);
             }
         }
     }
@@ -172,16 +200,18 @@ public final class Bench {
                 contender.start();
             }
             for (var load : loads) {
-                measure(load, contenders);
+                measure(load, contenders, 1);
             }
             latency("cluster-latency", contenders);
         }
     }
 
-    private void measure(Load load, List<Contender> contenders) throws Exception {
+    private void measure(Load load, List<Contender> contenders, int warmUps) throws Exception {
         for (var contender : contenders) {
             load.prepare(contender);
-            load.run(contender);
+            for (int i = 0; i < warmUps; i++) {
+                load.run(contender);
+            }
         }
         for (int round = 0; round < rounds; round++) {
             for (var contender : inTurn(contenders, round)) {

@@ -21,8 +21,32 @@ final class Contender implements AutoCloseable {
 
     private final List<ChildBroker> nodes;
 
-    private Contender(List<ChildBroker> nodes) {
+    /** Null if the loads use the listener without TLS. */
+    private final BenchTls.Listener tls;
+
+    private Contender(List<ChildBroker> nodes, BenchTls.Listener tls) {
         this.nodes = nodes;
+        this.tls = tls;
+    }
+
+    private Contender(List<ChildBroker> nodes) {
+        this(nodes, null);
+    }
+
+    /** Starts a broker with further settings. */
+    static Contender started(Product product, Path home, Map<String, String> settings) throws IOException {
+        var contender = prepared(product, home);
+        contender.nodes.get(0).configure(settings);
+        contender.start();
+        return contender;
+    }
+
+    /** Starts a broker to which {@link #connect} uses TLS. */
+    static Contender started(Product product, Path home, BenchTls tls) throws IOException {
+        var nodes = prepared(product, home).nodes;
+        var contender = new Contender(nodes, tls.addListener(nodes.get(0)));
+        contender.start();
+        return contender;
     }
 
     /** Formats and configures a broker without starting it. */
@@ -81,6 +105,11 @@ final class Contender implements AutoCloseable {
     /** The port of the first node. */
     int port() {
         return nodes.get(0).port();
+    }
+
+    /** Connects to the first node. */
+    RawConnection connect() throws IOException {
+        return tls == null ? new RawConnection(port()) : new RawConnection(tls.connect());
     }
 
     String bootstrapServers() {

@@ -15,10 +15,17 @@ import io.barnabas.compat.cluster.Product;
 final class Figures {
     private final Map<String, Map<Product, List<Double>>> values = new LinkedHashMap<>();
     private final Product baseline;
+    private final String title;
 
     /** @param baseline the product that Barnabas is compared with */
     Figures(Product baseline) {
+        this(baseline, baseline == Product.APACHE_KAFKA ? "Kafka" : "other build");
+    }
+
+    /** @param title heads the column of the baseline */
+    Figures(Product baseline, String title) {
         this.baseline = baseline;
+        this.title = title;
     }
 
     /** @param figure name of the figure, with the unit at the end */
@@ -34,15 +41,14 @@ final class Figures {
         return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
     }
 
+    boolean isEmpty() {
+        return values.isEmpty();
+    }
+
     /** Returns one line per figure, in the order in which they were added. */
     String table() {
-        var text = new StringBuilder(String.format(
-                Locale.ROOT,
-                "%-62s %12s %12s %8s%n",
-                "figure",
-                baseline == Product.APACHE_KAFKA ? "Kafka" : "other build",
-                "Barnabas",
-                "ratio"));
+        var text = new StringBuilder(
+                String.format(Locale.ROOT, "%-62s %12s %12s %8s%n", "figure", title, "Barnabas", "ratio"));
         values.forEach((figure, of) -> {
             if (of.size() == 2) {
                 double other = median(of.get(baseline));

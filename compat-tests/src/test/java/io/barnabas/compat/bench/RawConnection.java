@@ -36,7 +36,12 @@ final class RawConnection implements AutoCloseable {
     private byte[] buffer = new byte[BUFFER_BYTES];
 
     RawConnection(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    /** @param socket connected; closed with this object */
+    RawConnection(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setTcpNoDelay(true);
         answers = new Answers(socket.getInputStream());
         in = new DataInputStream(answers);

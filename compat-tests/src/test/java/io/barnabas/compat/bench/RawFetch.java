@@ -7,15 +7,23 @@ import org.apache.kafka.common.message.FetchResponseData;
 
 /** Sends Fetch requests without a session for a topic in the page cache. Each returns 1 MiB of one partition. */
 final class RawFetch implements Load {
-    private static final short VERSION = 12;
+    static final short VERSION = 12;
     private static final int RECORDS = 256;
     private static final int RECORD_BYTES = 1024;
     private static final int BATCHES = 2_048;
-    private static final int PASSES = 4;
+
+    private final String name;
+    private final int passes;
+
+    /** @param passes how often a run reads the topic of 512 MiB */
+    RawFetch(String name, int passes) {
+        this.name = name;
+        this.passes = passes;
+    }
 
     @Override
     public String name() {
-        return "fetch";
+        return name;
     }
 
     @Override
@@ -23,7 +31,7 @@ final class RawFetch implements Load {
         Topics.create(contender, name(), 1);
         var frame =
                 RawConnection.frame(RawProduce.request(name(), 0, RawProduce.batch(RECORDS, RECORD_BYTES)), (short) 9);
-        try (var connection = new RawConnection(contender.port())) {
+        try (var connection = contender.connect()) {
             for (int i = 0; i < BATCHES; i++) {
                 connection.send(frame);
                 connection.receive();
@@ -36,10 +44,10 @@ final class RawFetch implements Load {
         int batchBytes = RawProduce.batch(RECORDS, RECORD_BYTES).sizeInBytes();
         long bytes = 0;
         long startedNanos = System.nanoTime();
-        try (var connection = new RawConnection(contender.port())) {
-            for (int pass = 0; pass < PASSES; pass++) {
+        try (var connection = contender.connect()) {
+            for (int pass = 0; pass < passes; pass++) {
                 for (long offset = 0; offset < (long) BATCHES * RECORDS; ) {
-                    connection.send(RawConnection.frame(request(offset), VERSION));
+                    connection.send(RawConnection.frame(request(name, offset, 1 << 20), VERSION));
                     FetchResponseData answer = RawConnection.decode(connection.receive(), (short) 1, VERSION);
                     int size = answer.responses()
                             .get(0)
@@ -59,11 +67,11 @@ final class RawFetch implements Load {
         return new Work(bytes / (double) (1 << 30), Unit.GIB, (System.nanoTime() - startedNanos) / 1e9);
     }
 
-    private FetchRequestData request(long offset) {
+    static FetchRequestData request(String topic, long offset, int maxBytes) {
         var partition = new FetchRequestData.FetchPartition()
                 .setPartition(0)
                 .setFetchOffset(offset)
-                .setPartitionMaxBytes(1 << 20);
+                .setPartitionMaxBytes(maxBytes);
         return new FetchRequestData()
                 .setReplicaId(-1)
                 .setMaxWaitMs(500)
@@ -71,6 +79,6 @@ final class RawFetch implements Load {
                 .setMaxBytes(50 << 20)
                 .setSessionEpoch(-1)
                 .setTopics(List.of(
-                        new FetchRequestData.FetchTopic().setTopic(name()).setPartitions(List.of(partition))));
+                        new FetchRequestData.FetchTopic().setTopic(topic).setPartitions(List.of(partition))));
     }
 }

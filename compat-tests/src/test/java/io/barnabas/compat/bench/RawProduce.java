@@ -55,8 +55,32 @@ final class RawProduce implements Load {
 
     /** @param requests number of requests per run, on two connections with a partition each */
     static RawProduce of(int records, int recordBytes, int requests) {
-        return new RawProduce(
-                "produce-" + records + "x" + recordBytes, records, recordBytes, requests, 2, 2, 5, Map.of());
+        return of("produce-" + records + "x" + recordBytes, records, recordBytes, requests);
+    }
+
+    static RawProduce of(String name, int records, int recordBytes, int requests) {
+        return new RawProduce(name, records, recordBytes, requests, 2, 2, 5, Map.of());
+    }
+
+    /** The same load, measured by the bytes of its batches in place of its requests. */
+    Load perGib() {
+        double gib = (double) requests * batch(records, recordBytes).sizeInBytes() / (1 << 30);
+        return new Load() {
+            @Override
+            public String name() {
+                return name;
+            }
+
+            @Override
+            public void prepare(Contender contender) throws Exception {
+                RawProduce.this.prepare(contender);
+            }
+
+            @Override
+            public Work run(Contender contender) throws Exception {
+                return new Work(gib, Unit.GIB, RawProduce.this.run(contender).seconds());
+            }
+        };
     }
 
     /** Fills an existing topic. */
@@ -98,7 +122,7 @@ final class RawProduce implements Load {
         for (int partition = first; partition < partitions; partition += connections) {
             frames.add(RawConnection.frame(request(name, partition, batch(records, recordBytes)), VERSION));
         }
-        try (var connection = new RawConnection(contender.port())) {
+        try (var connection = contender.connect()) {
             connection.exchange(frames, count, underWay, answer -> {
                 ProduceResponseData decoded = RawConnection.decode(answer, (short) 0, VERSION);
                 int error = decoded.responses()
