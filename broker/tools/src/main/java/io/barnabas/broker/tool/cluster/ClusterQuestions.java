@@ -14,9 +14,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -60,6 +62,7 @@ final class ClusterQuestions {
     /** The nodes by id; further nodes are added when a broker's response names them. */
     private final Map<Integer, HostPort> addresses;
 
+    private final ClientSecurity security;
     private final IntFunction<Duration> ages;
     private final Consumer<String> notices;
 
@@ -67,7 +70,12 @@ final class ClusterQuestions {
      * @param ages how long the process of a node runs; null if unknown
      * @param notices gets a sentence for the user if a node takes long to answer
      */
-    ClusterQuestions(Map<Integer, HostPort> addresses, IntFunction<Duration> ages, Consumer<String> notices) {
+    ClusterQuestions(
+            Map<Integer, HostPort> addresses,
+            ClientSecurity security,
+            IntFunction<Duration> ages,
+            Consumer<String> notices) {
+        this.security = security;
         this.addresses = new TreeMap<>(addresses);
         this.ages = ages;
         this.notices = notices;
@@ -77,7 +85,7 @@ final class ClusterQuestions {
      * Gets the metadata from the first node that answers, and the log end offsets from each node.
      *
      * @param bootstrap the nodes to ask for the metadata
-     * @throws ApiException if no node answers
+     * @throws ApiException if no node answers, or if the user may not see everything
      */
     ClusterState ask(List<HostPort> bootstrap) {
         var address = firstToAnswer(bootstrap);
@@ -89,21 +97,28 @@ final class ClusterQuestions {
     /** Asks all at once, so that the time limits of nodes that hang do not add up. */
     private HostPort firstToAnswer(List<HostPort> bootstrap) {
         var first = new CompletableFuture<HostPort>();
-        var failures = new ConcurrentLinkedQueue<String>();
+        var failures = new ConcurrentLinkedQueue<ApiException>();
         var attempts = bootstrap.stream()
                 .map(address -> meanwhile(() -> {
                     try (var broker = client(address)) {
                         broker.metadata(List.of(), false);
                         return first.complete(address);
                     } catch (ApiException e) {
-                        return failures.add(e.getMessage());
+                        return failures.add(e);
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.anyOf(first, CompletableFuture.allOf(attempts)).join();
         if (!first.isDone()) {
-            throw new ApiException(
-                    ErrorCode.BROKER_NOT_AVAILABLE, "No node of the cluster answers. " + String.join(" ", failures));
+            throw failures.stream()
+                    .filter(failure -> failure.error() == ErrorCode.SASL_AUTHENTICATION_FAILED)
+                    .findFirst()
+                    .orElseGet(() -> new ApiException(
+                            ErrorCode.BROKER_NOT_AVAILABLE,
+                            "No node of the cluster answers. "
+                                    + failures.stream()
+                                            .map(ApiException::getMessage)
+                                            .collect(Collectors.joining(" "))));
         }
         return first.join();
     }
@@ -118,7 +133,8 @@ final class ClusterQuestions {
     }
 
     private Client client(HostPort address, int answerMs) {
-        var client = new Client(List.of(address), "barnabas", 0, 0, answerMs);
+        var client = new Client(
+                List.of(address), "barnabas", new Client.Limits(0, 0, answerMs, Integer.MAX_VALUE), security);
         client.onLongWait(notices);
         return client;
     }
@@ -126,6 +142,7 @@ final class ClusterQuestions {
     private ClusterState ask(Client broker, HostPort address) {
         // Without an active controller, only a cluster on this machine has known nodes.
         List<Integer> voters = List.copyOf(addresses.keySet());
+        needAllTopics(broker);
         var metadata = broker.metadata(null, false);
         var minInsync = minInsync(broker, metadata.topics());
         var unfenced = new ArrayList<Integer>();
@@ -146,6 +163,7 @@ final class ClusterQuestions {
         int controller = -1;
         var silent = new ArrayList<Integer>();
         var quorum = quorum(address);
+        refuseIf(quorum.errorCode(), ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
         if (quorum.errorCode() == ErrorCode.NONE.code()) {
             var state = quorum.topics().get(0).partitions().get(0);
             controller = state.leaderId();
@@ -168,6 +186,25 @@ final class ClusterQuestions {
             controller = -1;
         }
         return new ClusterState(nodes, controller, voters, silent, partitions(metadata.topics(), minInsync, ends));
+    }
+
+    /**
+     * Brokers leave out the topics that a user may not describe, and a restart would then look safe although it is not.
+     * Only a user who may describe all topics learns that this one does not exist.
+     */
+    private static void needAllTopics(Client broker) {
+        var unknown = broker.metadata(List.of("-barnabas-cluster-status"), false);
+        if (unknown.topics().get(0).errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+            throw new ApiException(
+                    ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                    "The state of a cluster depends on all of its topics (topic:*).");
+        }
+    }
+
+    private static void refuseIf(short code, ErrorCode refusal) {
+        if (code == refusal.code()) {
+            Client.check(code, null);
+        }
     }
 
     private static boolean lacksMajority(List<Integer> voters, List<ClusterState.Node> nodes) {
@@ -228,6 +265,7 @@ final class ClusterQuestions {
         DescribeConfigsResponse response = broker.ask(request);
         var found = new HashMap<String, Integer>();
         for (var topic : response.results()) {
+            refuseIf(topic.errorCode(), ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             topic.configs().stream()
                     .filter(config -> config.name().equals(MIN_INSYNC))
                     .forEach(config -> found.put(topic.resourceName(), Integer.valueOf(config.value())));

@@ -3,12 +3,12 @@ package io.barnabas.broker.tool.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Addresses;
@@ -16,6 +16,7 @@ import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.broker.tool.process.NodeSettings;
+import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.protocol.Uuid;
 
 /**
@@ -23,23 +24,33 @@ import io.barnabas.protocol.Uuid;
  * {@code node-N}. The files name the ports, so a node keeps them when it is started again.
  */
 record LocalCluster(Path home) {
-    private static final String PLAINTEXT = "PLAINTEXT://";
+    private static final String PLAINTEXT = "PLAINTEXT";
 
-    /** Writes the configuration of new nodes, and formats their directories. */
+    /** Writes the configuration of new nodes without security, and formats their directories. */
     void create(List<NodePorts> ports) throws IOException {
-        var voters = new ArrayList<String>();
-        var clusterId = Uuid.random().toString();
-        for (int id = 1; id <= ports.size(); id++) {
-            voters.add(id + "@127.0.0.1:" + ports.get(id - 1).controller());
-            DirectoryIdentity.format(directory(id), clusterId, id, Uuid.random());
-        }
+        format(ports.size());
         // Write these files last, because a node with this file counts as complete.
         for (int id = ports.size(); id > 0; id--) {
-            Files.writeString(file(id), configuration(id, ports.size(), String.join(",", voters), ports.get(id - 1)));
+            var own = ports.get(id - 1);
+            var listeners = "listeners=PLAINTEXT://127.0.0.1:" + own.clients() + ",CONTROLLER://127.0.0.1:"
+                    + own.controller() + "\nadmin.listeners=127.0.0.1:" + own.page();
+            Files.writeString(file(id), configuration(id, ports, listeners));
         }
     }
 
-    private String configuration(int id, int nodes, String voters, NodePorts ports) {
+    void format(int nodes) throws IOException {
+        var clusterId = Uuid.random().toString();
+        for (int id = 1; id <= nodes; id++) {
+            DirectoryIdentity.format(directory(id), clusterId, id, Uuid.random());
+        }
+    }
+
+    /** The text of a node's file, with some lines about its listeners. */
+    String configuration(int id, List<NodePorts> ports, String listeners) {
+        int nodes = ports.size();
+        var voters = IntStream.rangeClosed(1, nodes)
+                .mapToObj(voter -> voter + "@127.0.0.1:" + ports.get(voter - 1).controller())
+                .collect(Collectors.joining(","));
         return String.format(
                 Locale.ROOT,
                 """
@@ -47,16 +58,15 @@ record LocalCluster(Path home) {
                 process.roles=broker,controller
                 node.id=%1$d
                 controller.quorum.voters=%3$s
-                listeners=PLAINTEXT://127.0.0.1:%4$d,CONTROLLER://127.0.0.1:%5$d
+                %4$s
                 controller.listener.names=CONTROLLER
-                admin.listeners=127.0.0.1:%6$d
-                log.dirs=%7$s
+                log.dirs=%5$s
                 # Each record is on up to three nodes, and acknowledged (acks=all) when it is on two.
                 default.replication.factor=%2$d
-                min.insync.replicas=%8$d
+                min.insync.replicas=%6$d
                 offsets.topic.replication.factor=%2$d
                 transaction.state.log.replication.factor=%2$d
-                transaction.state.log.min.isr=%8$d
+                transaction.state.log.min.isr=%6$d
                 # Fewer partitions than the default of 50 are enough for a cluster on one machine, and quicker to create.
                 offsets.topic.num.partitions=3
                 transaction.state.log.num.partitions=3
@@ -66,20 +76,9 @@ record LocalCluster(Path home) {
                 id,
                 Math.min(nodes, 3),
                 voters,
-                ports.clients(),
-                ports.controller(),
-                ports.page(),
-                escaped(directory(id).toString()),
+                listeners,
+                ClientFile.escaped(directory(id).toString()),
                 nodes > 1 ? 2 : 1);
-    }
-
-    /** Escapes a value for a properties file, which brokers read as ISO 8859-1. */
-    private static String escaped(String text) {
-        return text.chars()
-                .mapToObj(c -> c < ' ' || c > '~'
-                        ? String.format(Locale.ROOT, "\\u%04x", c)
-                        : c == '\\' ? "\\\\" : Character.toString(c))
-                .collect(Collectors.joining());
     }
 
     /** The ids of the nodes; none if there is no cluster here. */
@@ -124,19 +123,42 @@ record LocalCluster(Path home) {
         return NodeSettings.read(file(id), Map.of());
     }
 
-    /** The addresses for clients by node id, as the configuration files have them. */
-    Map<Integer, HostPort> addresses() {
+    /** The client file of the administrator, which only a cluster that was created with --secure has. */
+    Path adminFile() {
+        return home.resolve("admin.properties");
+    }
+
+    /**
+     * The addresses for clients by node id, as the configuration files have them.
+     *
+     * @param protocol that of the clients. A node that has no listener with it gives its first one
+     */
+    Map<Integer, HostPort> addresses(String protocol) {
         var addresses = new TreeMap<Integer, HostPort>();
         for (int id : nodes()) {
-            for (var listener : settings(id).list("listeners")) {
-                if (listener.startsWith(PLAINTEXT)) {
-                    addresses.put(
-                            id,
-                            Addresses.parse(listener.substring(PLAINTEXT.length()), 0)
-                                    .get(0));
-                }
-            }
+            var settings = settings(id);
+            var protocols = settings.list("listener.security.protocol.map");
+            var listeners = settings.list("listeners").stream()
+                    .filter(listener ->
+                            !settings.list("controller.listener.names").contains(name(listener)))
+                    .toList();
+            listeners.stream()
+                    .filter(listener ->
+                            name(listener).equals(protocol) || protocols.contains(name(listener) + ":" + protocol))
+                    .findFirst()
+                    .or(() -> listeners.stream().findFirst())
+                    .ifPresent(listener ->
+                            addresses.put(id, Addresses.parse(listener, 0).get(0)));
         }
         return addresses;
+    }
+
+    /** The addresses of the listeners without security, or else of the first ones, with commas between them. */
+    String bootstrapServers() {
+        return addresses(PLAINTEXT).values().stream().map(HostPort::toString).collect(Collectors.joining(","));
+    }
+
+    private static String name(String listener) {
+        return listener.split("://", 2)[0];
     }
 }

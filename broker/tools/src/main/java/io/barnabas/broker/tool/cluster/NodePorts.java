@@ -12,8 +12,12 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.tool.launch.Refusal;
 
-/** The ports of a node of a new cluster on this machine. */
-record NodePorts(int clients, int controller, int page) {
+/**
+ * The ports of a node of a new cluster on this machine.
+ *
+ * @param brokers for the other brokers; that of the clients unless the cluster is secured
+ */
+record NodePorts(int clients, int controller, int brokers, int page) {
     private static final int FIRST = 9092;
     private static final int FIRST_PAGE = 9644;
     private static final int HIGHEST = 65_535;
@@ -26,23 +30,29 @@ record NodePorts(int clients, int controller, int page) {
      *
      * @param first where all ports begin. Without it, clients and pages get the ports of a single broker and the next
      */
-    static List<NodePorts> choose(int nodes, Optional<Integer> first, IntPredicate isFree) {
+    static List<NodePorts> choose(int nodes, boolean isSecure, Optional<Integer> first, IntPredicate isFree) {
         var ports = new ArrayList<Integer>();
+        int count = (isSecure ? 4 : 3) * nodes;
+        int firstPage = count - nodes;
         int from = first.orElse(FIRST);
-        for (int port = from; ports.size() < 3 * nodes; port++) {
-            if (first.isEmpty() && ports.size() == 2 * nodes) {
+        for (int port = from; ports.size() < count; port++) {
+            if (first.isEmpty() && ports.size() == firstPage) {
                 port = Math.max(port, FIRST_PAGE);
             }
             if (port > HIGHEST) {
-                throw new Refusal("There are not " + 3 * nodes + " free ports from " + from
-                        + " on. Choose a lower one with --port.");
+                throw new Refusal(
+                        "There are not " + count + " free ports from " + from + " on. Choose a lower one with --port.");
             }
             if ((port == from || !WELL_KNOWN.contains(port)) && isFree.test(port)) {
                 ports.add(port);
             }
         }
         return IntStream.range(0, nodes)
-                .mapToObj(i -> new NodePorts(ports.get(i), ports.get(nodes + i), ports.get(2 * nodes + i)))
+                .mapToObj(i -> new NodePorts(
+                        ports.get(i),
+                        ports.get(nodes + i),
+                        ports.get(isSecure ? 2 * nodes + i : i),
+                        ports.get(firstPage + i)))
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package io.barnabas.broker.tool.cluster;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -9,9 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.tool.launch.Daemon;
 import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.launch.Refusal;
@@ -91,14 +91,12 @@ final class NodeProcesses {
         if (hasFailed) {
             return 1;
         }
-        call.out()
-                .println("Clients connect to "
-                        + cluster.addresses().values().stream()
-                                .map(HostPort::toString)
-                                .collect(Collectors.joining(",")));
+        call.out().println("Clients connect to " + cluster.bootstrapServers());
         cluster.settings(node.orElse(1)).list("admin.listeners").stream()
                 .findFirst()
-                .ifPresent(page -> call.out().println("The web page is at http://" + page));
+                .map(AdminListener::parse)
+                .ifPresent(page -> call.out()
+                        .println("The web page is at " + page.url(page.address().port())));
         return 0;
     }
 
@@ -133,10 +131,14 @@ final class NodeProcesses {
 
     /** The command in quotes, as the user can paste it into a shell. */
     private String startCommand(Optional<Integer> node) {
-        var home = cluster.home().toString();
-        var word = home.matches("[\\w/.-]+") ? home : "'" + home.replace("'", "'\\''") + "'";
         return "\"barnabas cluster start" + node.map(id -> " " + id).orElse("")
-                + (cluster.home().equals(call.here().resolve("cluster")) ? "" : " --data " + word) + '"';
+                + (cluster.home().equals(call.here().resolve("cluster")) ? "" : " --data " + shellWord(cluster.home()))
+                + '"';
+    }
+
+    static String shellWord(Path path) {
+        var text = path.toString();
+        return text.matches("[\\w/.-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private void end(String signal, Optional<Integer> node) throws IOException, InterruptedException {

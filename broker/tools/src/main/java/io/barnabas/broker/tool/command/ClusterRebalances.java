@@ -44,9 +44,6 @@ final class ClusterRebalances {
             try {
                 found.add(client, broker.nodeId(), group);
             } catch (ApiException e) {
-                if (e.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
-                    throw e;
-                }
                 failures++;
                 found.isComplete = false;
                 warnings.accept("The groups of broker " + broker.nodeId() + " are missing. " + e.getMessage());

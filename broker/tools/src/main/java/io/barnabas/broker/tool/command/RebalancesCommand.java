@@ -70,7 +70,7 @@ final class RebalancesCommand {
         try {
             found = ClusterRebalances.ask(call.client(), group, call.streams().err()::println);
         } catch (ApiException noBroker) {
-            if (call.namesCluster() || noBroker.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+            if (call.namesCluster()) {
                 throw noBroker;
             }
             // Earlier releases asked only here, so scripts name no server for a broker on another port.

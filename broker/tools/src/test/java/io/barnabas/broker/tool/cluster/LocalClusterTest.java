@@ -24,7 +24,7 @@ class LocalClusterTest {
     void theBrokerReadsTheDirectoryThatWasFormatted() throws Exception {
         for (var name : List.of("two  blanks ", "back\\slash\\u0041", "#a=b:c!", "tab\tand\nline", "100%d")) {
             var cluster = new LocalCluster(dir.resolve(name));
-            cluster.create(List.of(new NodePorts(1, 2, 3)));
+            cluster.create(List.of(new NodePorts(1, 2, 1, 3)));
             assertEquals(
                     List.of(cluster.directory(1)),
                     BrokerConfig.load(cluster.file(1), Map.of()).logDirs());
@@ -35,7 +35,7 @@ class LocalClusterTest {
     @Test
     void aCopiedOrMovedClusterDoesNotStartWithTheDataOfTheOriginal() throws Exception {
         var original = new LocalCluster(dir.resolve("original"));
-        original.create(List.of(new NodePorts(1, 2, 3)));
+        original.create(List.of(new NodePorts(1, 2, 1, 3)));
         var copy = new LocalCluster(dir.resolve("copy"));
         Files.createDirectories(copy.directory(1));
         Files.copy(original.file(1), copy.file(1));
@@ -53,17 +53,24 @@ class LocalClusterTest {
     void pagesBeginAtTheUsualPortAndWellKnownPortsStayFree() {
         assertEquals(
                 List.of(
-                        new NodePorts(9092, 9096, 9644),
-                        new NodePorts(9094, 9097, 9645),
-                        new NodePorts(9095, 9098, 9646)),
-                NodePorts.choose(3, Optional.empty(), port -> port != 9093));
+                        new NodePorts(9092, 9096, 9092, 9644),
+                        new NodePorts(9094, 9097, 9094, 9645),
+                        new NodePorts(9095, 9098, 9095, 9646)),
+                NodePorts.choose(3, false, Optional.empty(), port -> port != 9093));
         assertEquals(
-                new NodePorts(9096, 9102, 9648),
-                NodePorts.choose(5, Optional.empty(), port -> true).get(4));
-        assertEquals(List.of(new NodePorts(9099, 9101, 9102)), NodePorts.choose(1, Optional.of(9099), port -> true));
+                new NodePorts(9096, 9102, 9096, 9648),
+                NodePorts.choose(5, false, Optional.empty(), port -> true).get(4));
+        assertEquals(
+                List.of(new NodePorts(9099, 9101, 9099, 9102)),
+                NodePorts.choose(1, false, Optional.of(9099), port -> true));
         assertEquals(
                 9100,
-                NodePorts.choose(1, Optional.of(9100), port -> true).get(0).clients());
-        assertThrows(Refusal.class, () -> NodePorts.choose(1, Optional.of(65_534), port -> true));
+                NodePorts.choose(1, false, Optional.of(9100), port -> true)
+                        .get(0)
+                        .clients());
+        assertEquals(
+                new NodePorts(9094, 9097, 9101, 9646),
+                NodePorts.choose(3, true, Optional.empty(), port -> true).get(2));
+        assertThrows(Refusal.class, () -> NodePorts.choose(1, false, Optional.of(65_534), port -> true));
     }
 }
