@@ -30,7 +30,9 @@ final class Running {
     }
 
     Running(String servers, InputStream input, String command) {
-        var words = List.of((command + " --bootstrap-server " + servers).split(" ", -1));
+        // A script with commands wants the server before the command.
+        var line = command.contains("--bootstrap-server") ? command : command + " --bootstrap-server " + servers;
+        var words = List.of(line.split(" ", -1));
         var streams = new Streams(input, new PrintStream(out, false, UTF_8), new PrintStream(err, true, UTF_8), false);
         code = CompletableFuture.supplyAsync(
                 () -> Scripts.has(words.get(0))
