@@ -61,6 +61,7 @@ public final class ClientMeter implements ClientQuotas {
         if (share == null) {
             return null;
         }
+        report.worked(nanos);
         long ms = share.pot().add(nanos * PERCENT_PER_NANO, share.limit());
         return begin(Math.min(ms, windows.lengthMs()), QuotaType.REQUEST, context, share);
     }

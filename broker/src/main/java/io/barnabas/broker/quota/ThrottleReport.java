@@ -23,6 +23,7 @@ final class ThrottleReport {
 
     private final Map<QuotaType, LongAdder> requests = new EnumMap<>(QuotaType.class);
     private final Map<QuotaType, LongAdder> milliseconds = new EnumMap<>(QuotaType.class);
+    private final LongAdder workedMicros;
     private final LongSupplier nowMs;
     private long warnedMs;
 
@@ -45,10 +46,17 @@ final class ThrottleReport {
                             "quota",
                             type.key()));
         }
+        workedMicros = telemetry.counter(
+                "barnabas_quota_request_microseconds_total",
+                "The time of threads that counted against request_percentage");
         telemetry.gauge(
                 "barnabas_quota_paused_connections",
                 "Connections that are not served now because of a quota",
                 pausedConnections::getAsInt);
+    }
+
+    void worked(long nanos) {
+        workedMicros.add(nanos / 1_000);
     }
 
     void throttled(Pause pause) {

@@ -133,7 +133,8 @@ class AddressGateTest {
     void aListOfAllowedAddressesDoesNotCutOffRegisteredNodes() {
         listeners.node.configure(Map.of(PER_IP, "0", OVERRIDES, ONE + ":5"));
         assertFalse(node().isOpen());
-        var endpoint = new RegisterBrokerRecord.BrokerEndpoint().name("INTERNAL").host(OF_NODES);
+        var endpoint =
+                new RegisterBrokerRecord.BrokerEndpoint().name("INTERNAL").host(OF_NODES);
         listeners.node.apply(new RegisterBrokerRecord().brokerId(2).endPoints(List.of(endpoint)));
         assertTrue(isServed(node()));
         assertFalse(isServed(listeners.connect("INTERNAL", OF_NODES, "app")));

@@ -155,8 +155,10 @@ final class QuotaListeners implements AutoCloseable {
             return channel.isOpen();
         }
 
+        /** Closes the transport, as a client does. The pipeline's own close would drop the bytes that wait. */
         void close() {
-            channel.finishAndReleaseAll();
+            channel.unsafe().close(channel.newPromise());
+            channel.runPendingTasks();
         }
     }
 
@@ -165,7 +167,9 @@ final class QuotaListeners implements AutoCloseable {
         @Override
         public Declaration declaration() {
             return new Declaration(
-                    Access.FOR_ALL, Cost.PER_BYTE, api == ApiKey.PRODUCE ? Ordering.OVERLAPPING : Ordering.ONE_AT_A_TIME);
+                    Access.FOR_ALL,
+                    Cost.PER_BYTE,
+                    api == ApiKey.PRODUCE ? Ordering.OVERLAPPING : Ordering.ONE_AT_A_TIME);
         }
 
         @Override

@@ -196,9 +196,14 @@ class ThrottleTest {
     @Test
     void oldTopicRequestsWaitOnANewConnectionButNewOnesGetTheirRefusal() {
         set(QuotaType.MUTATION, 1);
-        assertEquals(List.of(5_000), connect("app").send(5, new CreateTopicsRequest()).throttleTimes());
-        assertEquals(List.of(), connect("app").send(5, new CreateTopicsRequest()).throttleTimes());
-        assertEquals(List.of(5_000), connect("app").send(6, new CreateTopicsRequest()).throttleTimes());
+        assertEquals(
+                List.of(5_000),
+                connect("app").send(5, new CreateTopicsRequest()).throttleTimes());
+        assertEquals(
+                List.of(), connect("app").send(5, new CreateTopicsRequest()).throttleTimes());
+        assertEquals(
+                List.of(5_000),
+                connect("app").send(6, new CreateTopicsRequest()).throttleTimes());
     }
 
     private List<Integer> ask(String listener, String address, String clientId, ApiMessage request) {

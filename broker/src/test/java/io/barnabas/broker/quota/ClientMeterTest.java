@@ -84,7 +84,9 @@ class ClientMeterTest {
         }
         assertEquals(6_000, produce("alice", "app", 100).ms());
         assertEquals(40, meter().maxFetchBytes(request(ApiKey.FETCH, 12)));
-        assertEquals(2_000, meter().worked(request(ApiKey.METADATA, 12), 60_000_000_000L).ms());
+        assertEquals(
+                2_000,
+                meter().worked(request(ApiKey.METADATA, 12), 60_000_000_000L).ms());
         var mutations = meter().mutations(request(ApiKey.CREATE_TOPICS, 5));
         mutations.take(210);
         assertEquals(1_000, mutations.throttleMs());
@@ -94,7 +96,8 @@ class ClientMeterTest {
     void aHundredPercentAreOneThread() {
         node.set(user(null), QuotaType.REQUEST.key(), 50);
         assertNull(meter().worked(request(ApiKey.METADATA, 12), 4_999_000_000L));
-        assertEquals(400, meter().worked(request(ApiKey.METADATA, 12), 201_000_000).ms());
+        assertEquals(
+                400, meter().worked(request(ApiKey.METADATA, 12), 201_000_000).ms());
     }
 
     @Test
@@ -122,6 +125,29 @@ class ClientMeterTest {
         assertEquals(5_000, lenient.throttleMs());
         node.pass(5_000);
         assertTrue(meter().mutations(request(api, firstVersionWithError)).take(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, PRODUCE", "11, PRODUCE", "2, FETCH", "11, FETCH"})
+    void aClientThatGoesAsFastAsItMayGetsItsQuota(String windows, QuotaType type) {
+        node = new HandRunQuotas(Map.of("quota.window.num", windows));
+        node.set(user(null), type.key(), 100_000);
+        int bytes = 5_000;
+        long passed = 0;
+        for (long ms = 0; ms < 600_000; ) {
+            long pauseMs;
+            if (type == QuotaType.FETCH) {
+                pauseMs = meter().fetchThrottleMs(request(ApiKey.FETCH, 12), () -> bytes);
+                passed += pauseMs == 0 ? bytes : 0;
+            } else {
+                var pause = produce("alice", "app", bytes);
+                pauseMs = pause == null ? 0 : pause.ms();
+                passed += bytes;
+            }
+            node.pass(pauseMs + 1);
+            ms += pauseMs + 1;
+        }
+        assertEquals(100_000, passed / 600.0, 5_000);
     }
 
     @Test

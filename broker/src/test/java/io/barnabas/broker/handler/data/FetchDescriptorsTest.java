@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.controlplane.Cluster;
@@ -15,6 +16,7 @@ import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.ClientQuotas;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
@@ -193,6 +195,40 @@ class FetchDescriptorsTest {
         later.fetch();
         assertEquals(MAX_OPEN_FILES / 2, later.filesInResponse, "all leases have ended");
         handler.discard(later.last);
+    }
+
+    @Test
+    void throttledResponsesKeepNoFilesAndLoseNothingOfTheSession() {
+        write(12, 300_000);
+        var over = new ClientQuotas() {
+            @Override
+            public int fetchThrottleMs(RequestContext context, IntSupplier responseBytes) {
+                assertTrue(responseBytes.getAsInt() > 300_000);
+                return 70;
+            }
+        };
+        var client = new Client(CONSUMER);
+        client.fetch();
+        long read = client.partitionsRead();
+        int session = client.last.sessionId();
+
+        connection.limitedBy(over);
+        for (var throttled : List.of(client, client, new Client(CONSUMER))) {
+            throttled.fetch();
+            assertEquals(70, throttled.last.throttleTimeMs());
+            assertEquals(List.of(), throttled.last.responses());
+            assertEquals(throttled == client ? session : FetchSessions.NONE, throttled.last.sessionId());
+        }
+        var follower = new Client(FOLLOWER);
+        follower.fetch();
+        assertEquals(MAX_OPEN_FILES / 2, follower.filesInResponse, "all leases have ended");
+        handler.discard(follower.last);
+
+        connection.limitedBy(ClientQuotas.NONE);
+        assertTrue(read < partitionCount);
+        client.fetch();
+        assertEquals(partitionCount, client.partitionsRead());
+        handler.discard(client.last);
     }
 
     @Test
