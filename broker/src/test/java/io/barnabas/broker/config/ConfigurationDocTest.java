@@ -20,20 +20,12 @@ class ConfigurationDocTest {
 
     /** The keys without effect. A name that ends with * stands for all keys that begin like it. */
     private static final List<Subject> IDLE = List.of(
-            new Subject("TLS", "ssl.* security.providers"),
+            new Subject("security", "ssl.protocol sasl.kerberos.kinit.cmd"),
             new Subject(
-                    "authentication",
-                    "sasl.* delegation.token.* connection.failed.authentication.delay.ms connections.max.reauth.ms"
-                            + " principal.builder.class"),
-            new Subject(
-                    "ACLs and policies",
-                    "authorizer.class.name early.start.listeners alter.config.policy.class.name"
-                            + " create.topic.policy.class.name"),
-            new Subject(
-                    "quotas",
-                    "client.quota.callback.class quota.window.* controller.quota.window.* replication.quota.window.*"
-                            + " alter.log.dirs.replication.quota.window.* max.connection.creation.rate"
-                            + " max.connections.per.ip max.connections.per.ip.overrides"),
+                    "plugins, which are refused",
+                    "principal.builder.class alter.config.policy.class.name create.topic.policy.class.name"
+                            + " client.quota.callback.class ssl.engine.factory.class security.providers"),
+            new Subject("replication quotas", "replication.quota.window.* alter.log.dirs.replication.quota.window.*"),
             new Subject("share groups", "group.share.* share.* errors.deadletterqueue.*"),
             new Subject("streams groups", "group.streams.*"),
             new Subject(
@@ -62,7 +54,7 @@ class ConfigurationDocTest {
                             + " controller.quorum.retry.backoff.ms metadata.log.segment.* metadata.max.*"),
             new Subject(
                     "logs", "log.dir.failure.timeout.ms log.preallocate replica.high.watermark.checkpoint.interval.ms"),
-            new Subject("others", "config.providers controlled.shutdown.enable"));
+            new Subject("others", "controlled.shutdown.enable"));
 
     private record Subject(String title, String names) {}
 
@@ -127,7 +119,8 @@ class ConfigurationDocTest {
     }
 
     private static String mode(ConfigDefinition key) {
-        return EffectiveKeys.needsRestart(key.name())
+        // Kafka takes keys of SASL at run time only for a listener that is added then.
+        return EffectiveKeys.needsRestart(key.name()) || key.name().startsWith("sasl.")
                 ? "no"
                 : switch (key.updateMode()) {
                     case READ_ONLY -> "no";
