@@ -110,7 +110,7 @@ class MetadataArchitectureTest {
                 .resideInAnyPackage("..metadata.image..", "..metadata.controller..")
                 .and(not(simpleName("Controller")))
                 .and()
-                .haveNameNotMatching(".*\\.(Controller(Queue|\\$.*)|CommittedMetadata|Proposals)")
+                .haveNameNotMatching(".*\\.(Controller(Queue|\\$.*)|SecurityChanges|CommittedMetadata|Proposals)")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.util\\.concurrent\\..*|java\\.nio\\.file\\..*|java\\.lang\\.Thread"

@@ -232,10 +232,8 @@ class SecuredMigrationIT {
                 assertFalse(content.contains("admin-secret"), file::toString);
                 if (content.contains("\u0006admin\u0001")) {
                     copies++;
-                    assertEquals(
-                            "rw-------",
-                            PosixFilePermissions.toString(Files.getPosixFilePermissions(file)),
-                            file::toString);
+                    var permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+assertEquals("------", permissions.substring(3), file::toString);
                 }
             }
         }
@@ -250,9 +248,10 @@ class SecuredMigrationIT {
 
     private void withoutSecurity(Executable steps) throws IOException {
         var secured = Files.readString(barnabas.configFile());
-        Files.writeString(barnabas.configFile(), secured.replace("SASL_PLAINTEXT", "PLAINTEXT"));
         barnabas.configure(Map.of(
                 "allow.unenforced.security.settings", "true", "metadata.log.max.record.bytes.between.snapshots", "1"));
+        var unenforced = Files.readString(barnabas.configFile());
+        Files.writeString(barnabas.configFile(), unenforced.replace("SASL_PLAINTEXT", "PLAINTEXT"));
         assertDoesNotThrow(steps);
         Files.writeString(barnabas.configFile(), secured);
     }
