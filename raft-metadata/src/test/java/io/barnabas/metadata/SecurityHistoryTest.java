@@ -1,39 +1,40 @@
 package io.barnabas.metadata;
 
-import io.barnabas.protocol.metadata.AccessControlEntryRecord;
-import io.barnabas.protocol.wire.ApiMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.stream.Collectors;
-import io.barnabas.protocol.metadata.DelegationTokenRecord;
-import java.nio.file.Files;
-import java.io.IOException;
-import io.barnabas.metadata.quorum.JRaftQuorum;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.barnabas.metadata.controller.RecordBatchCodec;
+import io.barnabas.metadata.controller.SnapshotCodec;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
-import java.util.Objects;
-import java.nio.file.Path;
-import io.barnabas.metadata.quorum.QuorumConfig;
 import io.barnabas.metadata.image.QuotaEntity;
-import java.util.Random;
-import io.barnabas.metadata.controller.RecordBatchCodec;
+import io.barnabas.metadata.quorum.JRaftQuorum;
+import io.barnabas.metadata.quorum.QuorumConfig;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.AccessControlEntryRecord;
+import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import io.barnabas.protocol.metadata.RemoveAccessControlEntryRecord;
 import io.barnabas.protocol.metadata.RemoveDelegationTokenRecord;
 import io.barnabas.protocol.metadata.RemoveUserScramCredentialRecord;
-import java.util.Set;
-import io.barnabas.metadata.controller.SnapshotCodec;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
-import io.barnabas.protocol.Uuid;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.attribute.PosixFilePermissions;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Any order of additions and removals gives the images of a fresh load, also through snapshots and restarts. */
 class SecurityHistoryTest {
@@ -60,14 +61,20 @@ class SecurityHistoryTest {
             return switch (random.nextInt(4)) {
                 case 0 -> {
                     var id = new Uuid(1, random.nextInt(12));
-                    var acl = new AccessControlEntryRecord().id(id).resourceName(name).operation((byte) value);
+                    var acl = new AccessControlEntryRecord()
+                            .id(id)
+                            .resourceName(name)
+                            .operation((byte) value);
                     yield either(List.of("acl", id), acl, new RemoveAccessControlEntryRecord().id(id));
                 }
                 case 1 -> {
                     byte mechanism = (byte) (1 + random.nextInt(2));
                     yield either(
                             List.of("user", name, mechanism),
-                            new UserScramCredentialRecord().name(name).mechanism(mechanism).iterations(value),
+                            new UserScramCredentialRecord()
+                                    .name(name)
+                                    .mechanism(mechanism)
+                                    .iterations(value),
                             new RemoveUserScramCredentialRecord().name(name).mechanism(mechanism));
                 }
                 case 2 -> quota(random.nextBoolean() ? name : null, value);
@@ -110,7 +117,8 @@ class SecurityHistoryTest {
             var changes = new Changes(seed);
             var image = MetadataImage.EMPTY;
             for (int step = 1; step <= STEPS; step++) {
-                var change = MetadataChange.of(image, RecordBatchCodec.decode(RecordBatchCodec.encode(changes.batch())), step);
+                var change = MetadataChange.of(
+                        image, RecordBatchCodec.decode(RecordBatchCodec.encode(changes.batch())), step);
                 assertAclsOf(change);
                 image = change.after();
                 if (changes.random.nextInt(10) == 0) {
@@ -127,7 +135,8 @@ class SecurityHistoryTest {
         var before = change.before().acls();
         var after = change.after().acls();
         var differing = Stream.concat(before.byId().keySet().stream(), after.byId().keySet().stream())
-                .filter(id -> !Objects.equals(before.byId().get(id), after.byId().get(id)));
+                .filter(id ->
+                        !Objects.equals(before.byId().get(id), after.byId().get(id)));
         assertEquals(differing.collect(Collectors.toSet()), change.acls());
         before.all().forEach(acl -> assertEquals(after.all().contains(acl), after.contains(acl)));
     }
@@ -139,7 +148,15 @@ class SecurityHistoryTest {
             // The second run takes a snapshot after each batch.
             long snapshotAfterBytes = run == 1 ? 1 : Long.MAX_VALUE;
             var config = new QuorumConfig(
-                    "cluster", 1, new TreeMap<>(Map.of(1, "localhost:0")), folder, 1_000, 1_000, 100, snapshotAfterBytes, 0);
+                    "cluster",
+                    1,
+                    new TreeMap<>(Map.of(1, "localhost:0")),
+                    folder,
+                    1_000,
+                    1_000,
+                    100,
+                    snapshotAfterBytes,
+                    0);
             try (var stored = StoredMetadata.open(JRaftQuorum.alone(config))) {
                 changes.assertLeftIn(stored.image(), SEEDS);
                 for (int step = 0; step < 10; step++) {
@@ -147,7 +164,10 @@ class SecurityHistoryTest {
                 }
             }
             for (var file : filesWithRecords(folder)) {
-                assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), file::toString);
+                assertEquals(
+                        "rw-------",
+                        PosixFilePermissions.toString(Files.getPosixFilePermissions(file)),
+                        file::toString);
                 // As an earlier release would have left it.
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
             }
@@ -157,7 +177,8 @@ class SecurityHistoryTest {
     private static List<Path> filesWithRecords(Path folder) throws IOException {
         try (var all = Stream.concat(Files.walk(folder.resolve("log")), Files.walk(folder.resolve("snapshot")))) {
             // JRaft's own file only names the index and the voters of a snapshot.
-            return all.filter(file -> Files.isRegularFile(file) && !file.endsWith("__raft_snapshot_meta")).toList();
+            return all.filter(file -> Files.isRegularFile(file) && !file.endsWith("__raft_snapshot_meta"))
+                    .toList();
         }
     }
 }

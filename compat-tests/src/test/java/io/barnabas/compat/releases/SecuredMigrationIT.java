@@ -233,7 +233,7 @@ class SecuredMigrationIT {
                 if (content.contains("\u0006admin\u0001")) {
                     copies++;
                     var permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
-assertEquals("------", permissions.substring(3), file::toString);
+                    assertEquals("------", permissions.substring(3), file::toString);
                 }
             }
         }

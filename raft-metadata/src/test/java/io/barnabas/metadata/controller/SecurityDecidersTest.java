@@ -1,39 +1,39 @@
 package io.barnabas.metadata.controller;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 import io.barnabas.metadata.image.Acl;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.TokenFingerprint;
+import io.barnabas.metadata.image.TokensImage;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterClientQuotasRequest;
 import io.barnabas.protocol.message.AlterClientQuotasResponse;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
+import io.barnabas.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
 import io.barnabas.protocol.message.AlterUserScramCredentialsResponse;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
 import io.barnabas.protocol.message.CreateAclsRequest;
 import io.barnabas.protocol.message.CreateAclsResponse;
 import io.barnabas.protocol.message.CreateDelegationTokenRequest;
 import io.barnabas.protocol.message.CreateDelegationTokenResponse;
-import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import io.barnabas.protocol.message.DeleteAclsRequest;
 import io.barnabas.protocol.message.DeleteAclsResponse;
-import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import io.barnabas.protocol.metadata.FeatureLevelRecord;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import io.barnabas.metadata.image.MetadataImage;
-import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.barnabas.metadata.image.TokenFingerprint;
-import io.barnabas.metadata.image.TokensImage;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
-import io.barnabas.protocol.Uuid;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import io.barnabas.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
+import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The limits of the deciders, and what no request to Apache Kafka can show. The compatibility tests have the rest. */
 class SecurityDecidersTest {
@@ -77,7 +77,8 @@ class SecurityDecidersTest {
     };
 
     private static MetadataImage atLevel(int level) {
-        return MetadataImage.EMPTY.apply(new FeatureLevelRecord().name("metadata.version").featureLevel((short) level));
+        return MetadataImage.EMPTY.apply(
+                new FeatureLevelRecord().name("metadata.version").featureLevel((short) level));
     }
 
     private Uuid newId() {
@@ -93,10 +94,12 @@ class SecurityDecidersTest {
                 .host(host)
                 .operation((byte) 3)
                 .permissionType((byte) 3));
-        return CreateAclsDecider.create(image, new CreateAclsRequest().creations(creations.toList()), ALICE, this::newId);
+        return CreateAclsDecider.create(
+                image, new CreateAclsRequest().creations(creations.toList()), ALICE, this::newId);
     }
 
-    private static Decision<DeleteAclsResponse> deleteAcls(MetadataImage image, Stream<String> names, String principal) {
+    private static Decision<DeleteAclsResponse> deleteAcls(
+            MetadataImage image, Stream<String> names, String principal) {
         var filters = names.map(name -> new DeleteAclsRequest.DeleteAclsFilter()
                 .resourceTypeFilter(Acl.ANY)
                 .resourceNameFilter(name)
@@ -129,15 +132,23 @@ class SecurityDecidersTest {
     void aclsHaveLimits() {
         assertAclsRefused(ErrorCode.INVALID_REQUEST, createAcls(LATEST, Stream.of(TOO_LONG), "*"));
         assertAclsRefused(ErrorCode.POLICY_VIOLATION, createAcls(LATEST, names(Decision.MAX_RECORDS + 1), "*"));
-        var full = LATEST.applyAll(createAcls(LATEST, names(Decision.MAX_RECORDS), "*").records());
-        assertEquals(Decision.MAX_RECORDS, deleteAcls(full, anyName(1), null).records().size());
-        assertEquals(Decision.MAX_RECORDS, deleteAcls(full, names(Decision.MAX_RECORDS), null).records().size());
+        var full = LATEST.applyAll(
+                createAcls(LATEST, names(Decision.MAX_RECORDS), "*").records());
+        assertEquals(
+                Decision.MAX_RECORDS,
+                deleteAcls(full, anyName(1), null).records().size());
+        assertEquals(
+                Decision.MAX_RECORDS,
+                deleteAcls(full, names(Decision.MAX_RECORDS), null).records().size());
         var fuller = full.applyAll(createAcls(full, Stream.of("one more"), "*").records());
         for (var refused : List.of(
                 deleteAcls(fuller, anyName(1), null),
                 deleteAcls(full, anyName(11), null),
                 deleteAcls(full, anyName(2_001), "User:nobody"))) {
-            assertRefused(ErrorCode.INVALID_REQUEST, refused, refused.response().filterResults().get(0).errorCode());
+            assertRefused(
+                    ErrorCode.INVALID_REQUEST,
+                    refused,
+                    refused.response().filterResults().get(0).errorCode());
         }
     }
 
@@ -149,7 +160,8 @@ class SecurityDecidersTest {
         assertTrue(createAcls(LATEST, names(25), "*").note().endsWith("; and made 15 more changes"));
     }
 
-    private static Decision<AlterUserScramCredentialsResponse> setUsers(MetadataImage image, Stream<String> names, int bytes) {
+    private static Decision<AlterUserScramCredentialsResponse> setUsers(
+            MetadataImage image, Stream<String> names, int bytes) {
         var upsertions = names.map(name -> new ScramCredentialUpsertion()
                 .name(name)
                 .mechanism((byte) 1)
@@ -176,21 +188,34 @@ class SecurityDecidersTest {
 
     private static Decision<AlterClientQuotasResponse> setQuotas(Stream<String> users) {
         var entries = users.map(user -> new AlterClientQuotasRequest.EntryData()
-                .entity(List.of(new AlterClientQuotasRequest.EntityData().entityType("user").entityName(user)))
-                .ops(List.of(new AlterClientQuotasRequest.OpData().key("request_percentage").value(5))));
-        return ClientQuotasDecider.alter(LATEST, new AlterClientQuotasRequest().entries(entries.toList()), ALICE, Set.of());
+                .entity(List.of(new AlterClientQuotasRequest.EntityData()
+                        .entityType("user")
+                        .entityName(user)))
+                .ops(List.of(new AlterClientQuotasRequest.OpData()
+                        .key("request_percentage")
+                        .value(5))));
+        return ClientQuotasDecider.alter(
+                LATEST, new AlterClientQuotasRequest().entries(entries.toList()), ALICE, Set.of());
     }
 
     @Test
     void quotasHaveLimits() {
         var named = setQuotas(Stream.of(TOO_LONG));
-        assertRefused(ErrorCode.INVALID_REQUEST, named, named.response().entries().get(0).errorCode());
+        assertRefused(
+                ErrorCode.INVALID_REQUEST,
+                named,
+                named.response().entries().get(0).errorCode());
         var many = setQuotas(names(Decision.MAX_RECORDS + 1));
-        assertRefused(ErrorCode.POLICY_VIOLATION, many, many.response().entries().get(0).errorCode());
+        assertRefused(
+                ErrorCode.POLICY_VIOLATION,
+                many,
+                many.response().entries().get(0).errorCode());
     }
 
     private Decision<CreateDelegationTokenResponse> createToken(MetadataImage image, String requester, int renewers) {
-        var renewer = new CreateDelegationTokenRequest.CreatableRenewers().principalType("User").principalName("r");
+        var renewer = new CreateDelegationTokenRequest.CreatableRenewers()
+                .principalType("User")
+                .principalName("r");
         var request = new CreateDelegationTokenRequest().renewers(Collections.nCopies(renewers, renewer));
         return new TokensDecider(image, rules, requester).create(request, requester, newId());
     }
@@ -205,7 +230,11 @@ class SecurityDecidersTest {
                 .map(id -> new DelegationTokenRecord().tokenId(id).requester(ALICE))
                 .toList());
         assertTokenRefused(ErrorCode.POLICY_VIOLATION, createToken(image, ALICE, 0));
-        assertEquals(0, createToken(image, "User:bob", SecurityLimits.MAX_RENEWERS).response().errorCode());
+        assertEquals(
+                0,
+                createToken(image, "User:bob", SecurityLimits.MAX_RENEWERS)
+                        .response()
+                        .errorCode());
         assertTokenRefused(ErrorCode.POLICY_VIOLATION, createToken(image, "User:bob", SecurityLimits.MAX_RENEWERS + 1));
         assertTokenRefused(ErrorCode.POLICY_VIOLATION, createToken(image, TOO_LONG, 0));
     }
@@ -224,8 +253,17 @@ class SecurityDecidersTest {
     void aControllerBeginsWithItsUsersAndSweepsTokens() {
         var committed = new CommittedMetadata();
         var config = new ControllerConfig(
-                1, Deciders.CLUSTER, List.of(1), new TopicDefaults(1, (short) 1), Map.of("metadata.version", (short) 30),
-                Deciders.SUPPORTED, (short) 0, Deciders.SESSION_MS, 0, 300_000, new FakeRules());
+                1,
+                Deciders.CLUSTER,
+                List.of(1),
+                new TopicDefaults(1, (short) 1),
+                Map.of("metadata.version", (short) 30),
+                Deciders.SUPPORTED,
+                (short) 0,
+                Deciders.SESSION_MS,
+                0,
+                300_000,
+                new FakeRules());
         var firstUsers = new ArrayList<Set<String>>();
         Proposals log = (batch, term) -> {
             long index = committed.image().index() + 1;
@@ -240,7 +278,8 @@ class SecurityDecidersTest {
             controller.runWaiting();
             assertEquals(Set.of("admin"), firstUsers.get(0));
 
-            var created = controller.securityChangesBy(ALICE).createToken(new CreateDelegationTokenRequest(), ALICE, rules);
+            var created =
+                    controller.securityChangesBy(ALICE).createToken(new CreateDelegationTokenRequest(), ALICE, rules);
             runAfter(controller, 0);
             assertEquals(Long.MAX_VALUE, created.toCompletableFuture().join().maxTimestampMs());
             assertEquals("f00d", TokenFingerprint.of(controller.image()));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.metadata.MetadataNode;
+import io.barnabas.storage.runtime.Clock;
 
 /** Prepares what a voter needs for users and delegation tokens before it starts. */
 final class VoterSecurity {
@@ -24,8 +25,7 @@ final class VoterSecurity {
         node.controller().beginWith(users);
         if (TokenSecret.of(config) != null) {
             node.controller()
-                    .sweepTokens(
-                            config.longValue("delegation.token.expiry.check.interval.ms"), System::currentTimeMillis);
+                    .sweepTokens(config.longValue("delegation.token.expiry.check.interval.ms"), Clock.SYSTEM::nowMs);
         }
         return node;
     }

@@ -1,30 +1,38 @@
 package io.barnabas.broker.security.token;
 
-import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import java.util.List;
 import java.util.Map;
+
+import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
-import org.junit.jupiter.api.Test;
 import io.barnabas.metadata.image.TokenFingerprint;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.barnabas.protocol.metadata.DelegationTokenRecord;
+import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SecretCheckTest {
     private static MetadataChange issued(MetadataImage before, String tokenId, String secret) {
         var records = List.of(
-                new DelegationTokenRecord().tokenId(tokenId), TokenFingerprint.toRecord(new TokenSecret(secret).fingerprint()));
+                new DelegationTokenRecord().tokenId(tokenId),
+                TokenFingerprint.toRecord(new TokenSecret(secret).fingerprint()));
         return MetadataChange.of(before, records, before.index() + 1);
     }
 
     private static String warning(String secret, MetadataChange change) {
         var config = BrokerConfig.of(Map.of(
-                "process.roles", "broker,controller",
-                "node.id", "1",
-                "listeners", "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093",
-                "controller.listener.names", "CONTROLLER",
-                TokenSecret.KEY, secret));
+                "process.roles",
+                "broker,controller",
+                "node.id",
+                "1",
+                "listeners",
+                "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093",
+                "controller.listener.names",
+                "CONTROLLER",
+                TokenSecret.KEY,
+                secret));
         return new SecretCheck(config).warning(change).orElse("");
     }
 

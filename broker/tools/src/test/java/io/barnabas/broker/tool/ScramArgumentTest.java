@@ -1,20 +1,19 @@
 package io.barnabas.broker.tool;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.security.users.ScramRecords;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class ScramArgumentTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             SCRAM-SHA-256=[name=alice,password=secret]                      | secret  | 4096
             ' SCRAM-SHA-512=[name="alice",password="s=e]t",iterations=8192] ' | s=e]t   | 8192
             SCRAM-SHA-256=[name=alice, password="a,b", iterations=16384,]   | a,b     | 16384
@@ -33,14 +32,12 @@ class ScramArgumentTest {
     void takesASaltedPassword() {
         assertEquals(
                 ScramRecords.of(Scram.SHA_512, "alice", new byte[] {0x37, 0x71}, 8_192, new byte[] {0x60, 0x21}),
-                ScramArgument.parse("SCRAM-SHA-512=[name=alice,iterations=8192,salt=\"N3E=\",saltedpassword=\"YCE=\"]"));
+                ScramArgument.parse(
+                        "SCRAM-SHA-512=[name=alice,iterations=8192,salt=\"N3E=\",saltedpassword=\"YCE=\"]"));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             hunter2                                                   | Failed to find equals sign
             SCRAM-SHA-1=[name=a,password=hunter2]                     | mechanism SCRAM-SHA-1 is not supported
             SCRAM-SHA-256=name=a,password=hunter2                     | to start with [
@@ -57,7 +54,8 @@ class ScramArgumentTest {
             SCRAM-SHA-256=[name=a,password=hunter2,iterations=16385]  | must be <= 16384
             """)
     void explainsMistakesWithoutShowingThePassword(String argument, String explanation) {
-        var message = assertThrows(StorageTool.Refusal.class, () -> ScramArgument.parse(argument)).getMessage();
+        var message = assertThrows(StorageTool.Refusal.class, () -> ScramArgument.parse(argument))
+                .getMessage();
 
         assertTrue(message.contains(explanation), message);
         assertFalse(message.contains("hunter2"), message);
