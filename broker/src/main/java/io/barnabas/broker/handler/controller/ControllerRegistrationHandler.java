@@ -43,6 +43,6 @@ public final class ControllerRegistrationHandler implements Handler<ControllerRe
     @Override
     public ControllerRegistrationResponse failure(
             RequestContext context, ControllerRegistrationRequest request, ErrorCode error) {
-        return new ControllerRegistrationResponse().errorCode(error.code());
+        return new ControllerRegistrationResponse().errorCode(error.code()).errorMessage(error.message());
     }
 }

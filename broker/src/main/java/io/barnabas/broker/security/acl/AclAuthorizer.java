@@ -17,6 +17,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.metadata.image.Acl;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.protocol.message.ApiKey;
 
 /** Decides by the ACLs in a node's metadata, and writes the audit log. Any thread may ask. */
 final class AclAuthorizer implements Authorizer {
@@ -58,16 +59,15 @@ final class AclAuthorizer implements Authorizer {
 
     /** Clients see all of a change or nothing of it. Called by one thread at a time. */
     void apply(MetadataChange change) {
-        var before = change.before().acls();
-        var after = change.after().acls();
-        if (before == after) {
+        if (change.acls().isEmpty()) {
             return;
         }
         var removed = new ArrayList<Rule>();
         var added = new ArrayList<Rule>();
-        before.byId()
-                .forEach((id, acl) -> addTo(removed, acl.equals(after.byId().get(id)) ? null : acl));
-        after.byId().forEach((id, acl) -> addTo(added, acl.equals(before.byId().get(id)) ? null : acl));
+        for (var id : change.acls()) {
+            addTo(removed, change.before().acls().byId().get(id));
+            addTo(added, change.after().acls().byId().get(id));
+        }
         current = new Snapshot(current.rules.changed(removed, added));
     }
 
@@ -110,10 +110,12 @@ final class AclAuthorizer implements Authorizer {
 
     /** The metadata on disk may lack an ACL that denies, or have one that was deleted while the node was down. */
     private boolean canDecide(RequestContext context, Operation operation) {
-        return isLoaded
-                || current.rules.isSuperUser(context.principal().text())
-                || (operation == Operation.CLUSTER_ACTION
-                        && context.listenerName().equals(ofAnonymousNodes));
+        if (isLoaded || current.rules.isSuperUser(context.principal().text())) {
+            return true;
+        }
+        // The controllers of a new quorum find each other with DescribeCluster.
+        boolean formsQuorum = operation == Operation.CLUSTER_ACTION || context.api() == ApiKey.DESCRIBE_CLUSTER;
+        return formsQuorum && context.listenerName().equals(ofAnonymousNodes);
     }
 
     @Override
