@@ -1,272 +1,300 @@
 package io.barnabas.compat.differential;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-import io.barnabas.broker.Broker;
-import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.request.Authorizer;
-import io.barnabas.broker.request.Operation;
-import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.request.ResourceType;
+import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.ChildBroker;
-import io.barnabas.compat.cluster.Product;
-import org.apache.kafka.common.Uuid;
+import io.barnabas.compat.cluster.Extras;
+import io.barnabas.compat.cluster.SetUp;
+import io.barnabas.compat.differential.GuardedCluster.Listener;
+import io.barnabas.compat.differential.GuardedRequests.Subjects;
+import io.barnabas.compat.differential.Users.Rights;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateAclsResponseData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.compat.differential.GuardedCluster.GROUP;
+import static io.barnabas.compat.differential.GuardedCluster.SECRET;
+import static io.barnabas.compat.differential.GuardedCluster.TOPIC;
+import static io.barnabas.compat.differential.GuardedCluster.TRANSACTION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * A client with few rights calls every API. The responses must be the same as those of an Apache Kafka with its
- * StandardAuthorizer and three ACLs. This tests the access that our handlers declare and check. Every API that we serve
- * must have a request in {@link ForbiddenRequests}.
+ * Users with different rights send every request of {@link GuardedRequests}, in every version, to a broker and to a
+ * controller in a process of its own. The responses must be those of an Apache Kafka with its StandardAuthorizer.
  */
-@Timeout(240)
+@Tag("slow")
+@Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AuthorizationIT {
-    static final String TOPIC = "secret";
-    static final String GROUP = "hidden";
-    /** The client may do only three things. It may use this group, */
-    static final String ALLOWED_GROUP = "allowed";
-    /** describe this topic, */
-    static final String VISIBLE_TOPIC = "visible";
-    /** and create this topic. */
-    static final String CREATABLE_TOPIC = "creatable";
+    private static final String MISSING = "nothing";
+    private static final String BY_REGEX = "subscribers";
+    private static final Rights NONE = Rights.only(List.of());
+    private static final Rights FEW = Rights.only(List.of(
+            new Right(AclOperation.READ, ResourceType.GROUP, BY_REGEX),
+            new Right(AclOperation.READ, ResourceType.GROUP, GROUP),
+            new Right(AclOperation.DESCRIBE, ResourceType.GROUP, SECRET + GuardedRequests.OF_CONSUMERS),
+            new Right(AclOperation.DESCRIBE, ResourceType.TOPIC, TOPIC),
+            new Right(AclOperation.DESCRIBE, ResourceType.TOPIC, MISSING),
+            new Right(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, TRANSACTION)));
+    /** Kafka's controller advertises these APIs, but does not handle them. Ours uses the handlers of the broker. */
+    private static final Set<ApiMessageType> NOT_ON_CONTROLLER =
+            Set.of(ApiMessageType.DESCRIBE_USER_SCRAM_CREDENTIALS, ApiMessageType.DESCRIBE_DELEGATION_TOKEN);
 
-    /** The broker itself must be allowed to join the cluster, so it authenticates to the controller as a super user. */
-    private static final Map<String, String> KAFKA_AUTHORIZER = Map.of(
-            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "super.users", "User:admin",
-            "listener.security.protocol.map", "CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT",
-            "sasl.mechanism.controller.protocol", "PLAIN",
-            "listener.name.controller.sasl.enabled.mechanisms", "PLAIN",
-            "listener.name.controller.plain.sasl.jaas.config",
-                    "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\""
-                            + " password=\"secret\" user_admin=\"secret\";");
+    private static final Pattern REFUSAL = Pattern.compile("rrorCode\":(29|30|31|53|65)\\b");
+    private static final Pattern NAME = Pattern.compile(
+            String.join("|", TOPIC, GROUP, TRANSACTION, SECRET, "\"" + GuardedRequests.TOKEN_OWNER + "\""));
 
-    @TempDir
-    private Path home;
+    private static final Map<ChildBroker, GuardedCluster> CLUSTERS = new HashMap<>();
+    /** The APIs that we serve. */
+    private static final Map<Listener, List<ApiMessageType>> APIS = new EnumMap<>(Listener.class);
 
-    private Set<Short> apis;
+    private static BrokerPair pair;
 
-    /** Allows everything at first, and later only what Kafka's ACLs allow. */
-    private static final class Rights implements Authorizer {
-        private volatile boolean areLimited;
-
-        @Override
-        public boolean allows(
-                RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
-            return !areLimited
-                    || type == ResourceType.GROUP && name.equals(ALLOWED_GROUP)
-                    || type == ResourceType.TOPIC && name.equals(VISIBLE_TOPIC) && operation == Operation.DESCRIBE
-                    || type == ResourceType.TOPIC && name.equals(CREATABLE_TOPIC) && operation == Operation.CREATE;
+    @BeforeAll
+    static void start(@TempDir Path home) {
+        var users = new Users();
+        users.add(FEW);
+        for (var request : GuardedRequests.about(
+                new Subjects(TOPIC, GROUP, TRANSACTION, version -> TOPIC, topic -> GuardedCluster.UNKNOWN_ID))) {
+            Stream.of(Listener.values())
+                    .flatMap(listener -> columns(request, listener).stream())
+                    .forEach(users::add);
         }
+        var extras =
+                Extras.NONE.withListener("PLAINTEXT", "SASL_PLAINTEXT").withListener("CONTROLLER", "SASL_PLAINTEXT");
+        pair = BrokerPair.started(home, SetUp.SEPARATE_CONTROLLER, settings(users), extras);
+        var clusters = pair.both(broker -> new GuardedCluster(users, broker.port(), broker.controllerPort()));
+        CLUSTERS.put(pair.kafka(), clusters.get(0));
+        CLUSTERS.put(pair.peer(), clusters.get(1));
+        Stream.of(Listener.values())
+                .forEach(listener -> APIS.put(listener, clusters.get(1).apis(listener)));
+    }
 
-        @Override
-        public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
-            return !areLimited;
+    private static Map<String, String> settings(Users users) {
+        return Map.ofEntries(
+                Map.entry("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
+                Map.entry("super.users", "User:" + Users.ADMIN),
+                Map.entry("sasl.enabled.mechanisms", "PLAIN"),
+                Map.entry("sasl.mechanism.controller.protocol", "PLAIN"),
+                Map.entry("sasl.mechanism.inter.broker.protocol", "PLAIN"),
+                Map.entry("listener.name.controller.plain.sasl.jaas.config", users.jaas()),
+                Map.entry("listener.name.plaintext.plain.sasl.jaas.config", users.jaas()),
+                Map.entry("delegation.token.secret.key", "key"),
+                Map.entry("offsets.topic.num.partitions", "1"),
+                Map.entry("transaction.state.log.num.partitions", "1"),
+                Map.entry("group.consumer.session.timeout.ms", "600000"),
+                Map.entry("group.consumer.max.session.timeout.ms", "600000"));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (pair != null) {
+            pair.close();
         }
+        CLUSTERS.values().forEach(GuardedCluster::close);
     }
 
     @Test
-    void everyApiRespondsLikeKafka() throws Exception {
-        var ours = barnabas();
-        var theirs = kafka();
-        assertEquals("", Transcript.difference(theirs, ours));
+    @Order(1)
+    void everyApiIsInTheTable() {
+        var missing = new TreeSet<ApiMessageType>();
+        APIS.values().forEach(missing::addAll);
+        GuardedRequests.about(ours().ofMatrix(Listener.BROKER)).forEach(request -> missing.remove(request.api()));
+        assertEquals(new TreeSet<>(), missing);
     }
 
-    private List<String> kafka() throws Exception {
-        Uuid id;
-        var open = new HashMap<>(KAFKA_AUTHORIZER);
-        open.put("allow.everyone.if.no.acl.found", "true");
-        try (var kafka = ChildBroker.started(Product.APACHE_KAFKA, home.resolve("kafka"), open);
-                var session = new Session("setup", kafka.port())) {
-            id = prepare(session);
-            allow(session);
-            kafka.stop();
-        }
-        try (var closed = ChildBroker.started(Product.APACHE_KAFKA, home.resolve("kafka"), KAFKA_AUTHORIZER)) {
-            return ask(closed.port(), id);
-        }
+    /** Ids are an exception, as in Kafka: nobody can guess them, and an unknown one has its own error. */
+    @Test
+    @Order(1)
+    void aUserWithoutRightsCannotTellWhatExists() {
+        var cluster = ours();
+        var existing = new Subjects(SECRET, SECRET, SECRET, version -> SECRET, topic -> GuardedCluster.UNKNOWN_ID);
+        var ofExisting = askAll(cluster, NONE, existing).stream().map(line -> line.replace(SECRET, MISSING));
+        var ofMissing = askAll(cluster, NONE, cluster.named(MISSING, MISSING, MISSING));
+        assertEquals("", Transcript.difference(ofMissing, ofExisting.toList()));
     }
 
-    private List<String> barnabas() throws Exception {
-        var properties = new HashMap<String, String>();
-        properties.put("process.roles", "broker,controller");
-        properties.put("node.id", "1");
-        properties.put("controller.quorum.voters", "1@localhost:0");
-        properties.put("controller.listener.names", "CONTROLLER");
-        properties.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
-        properties.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
-        properties.put("admin.listeners", "");
-        properties.put("log.dirs", home.resolve("ours").toString());
-        properties.put("offsets.topic.replication.factor", "1");
-        var authorizer = new Rights();
-        try (var broker = Broker.start(BrokerConfig.of(properties), () -> {})) {
-            int port = broker.port("PLAINTEXT");
-            Uuid id;
-            try (var session = new Session("setup", port)) {
-                id = prepare(session);
-            }
-            authorizer.areLimited = true;
-            apis = served(port);
-            return ask(port, id);
-        }
+    @Test
+    @Order(1)
+    void aUserWithFewRightsGetsKafkasAnswers() {
+        assertAlike(cluster -> Stream.of(
+                        cluster.named(SECRET, SECRET, SECRET),
+                        cluster.named(SECRET, GROUP, TRANSACTION),
+                        cluster.named(TOPIC, GROUP, TRANSACTION),
+                        cluster.named(MISSING, MISSING, MISSING))
+                .flatMap(subjects -> askAll(cluster, FEW, subjects).stream())
+                .toList());
     }
 
-    private static void allow(Session session) {
-        byte literal = 3;
-        byte allow = 3;
-        var acls = new CreateAclsRequestData();
-        var rights = Map.of(
-                ALLOWED_GROUP, AclOperation.ALL,
-                VISIBLE_TOPIC, AclOperation.DESCRIBE,
-                CREATABLE_TOPIC, AclOperation.CREATE);
-        rights.forEach((name, operation) -> acls.creations()
-                .add(new CreateAclsRequestData.AclCreation()
-                        .setResourceType((name.equals(ALLOWED_GROUP) ? ResourceType.GROUP : ResourceType.TOPIC).code())
-                        .setResourceName(name)
-                        .setResourcePatternType(literal)
-                        .setPrincipal("User:ANONYMOUS")
-                        .setHost("*")
-                        .setOperation(operation.code())
-                        .setPermissionType(allow)));
-        CreateAclsResponseData created = session.quietly(acls, 3);
-        created.results().forEach(result -> assertEquals(0, result.errorCode(), result.errorMessage()));
+    @Test
+    @Order(1)
+    void aRefusedProducerWithoutAcksIsDisconnected() {
+        var request = Session.produce(TOPIC, 0, 0, Session.records(Compression.NONE, "a"));
+        var closed = "the broker closed the connection without a response";
+        assertEquals(List.of(closed, closed), pair.both(broker -> CLUSTERS.get(broker)
+                .ask(FEW, Listener.BROKER, request, 9)));
     }
 
-    /** Creates topics with a record, and groups with a committed offset. */
-    private static Uuid prepare(Session session) {
-        Uuid id = session.topic(TOPIC, 1);
-        session.topic(VISIBLE_TOPIC, 1);
-        for (String group : List.of(GROUP, ALLOWED_GROUP)) {
-            Session.await("the coordinator", () -> {
-                FindCoordinatorResponseData found =
-                        session.quietly(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)), 4);
-                return found.coordinators().get(0).errorCode() == 0;
+    @Test
+    @Order(1)
+    void aRegexMatchesOnlyTopicsThatTheMemberMayDescribe() {
+        var join = GuardedRequests.joinConsumers(BY_REGEX).setSubscribedTopicRegex(".*");
+        for (var cluster : CLUSTERS.values()) {
+            var assigned = new ArrayList<>();
+            Session.await("an assignment", () -> {
+                ConsumerGroupHeartbeatResponseData answer =
+                        cluster.session(FEW, Listener.BROKER).quietly(join, 1);
+                assertEquals(0, answer.errorCode(), answer.errorMessage());
+                answer.assignment().topicPartitions().forEach(topic -> assigned.add(topic.topicId()));
+                return !assigned.isEmpty();
             });
-            var commit = new OffsetCommitRequestData().setGroupId(group);
-            for (String name : List.of(TOPIC, VISIBLE_TOPIC)) {
-                var topic = new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(name);
-                topic.partitions()
-                        .add(new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(1));
-                commit.topics().add(topic);
-            }
-            Session.await("the commit", () -> {
-                OffsetCommitResponseData committed = session.quietly(commit, 8);
-                return committed.topics().get(0).partitions().get(0).errorCode() == 0;
-            });
-        }
-        return id;
-    }
-
-    /** The APIs that we serve. */
-    private static Set<Short> served(int port) {
-        var served = new HashSet<Short>();
-        try (var session = new Session("coverage", port)) {
-            ApiVersionsResponseData versions = session.quietly(
-                    new ApiVersionsRequestData().setClientSoftwareName("n").setClientSoftwareVersion("1"), 4);
-            versions.apiKeys().forEach(api -> served.add(api.apiKey()));
-        }
-        var missing = new TreeSet<String>();
-        served.forEach(key -> missing.add(ApiKeys.forId(key).name));
-        ForbiddenRequests.all(Uuid.ZERO_UUID)
-                .forEach(request ->
-                        missing.remove(ApiKeys.forId(request.message().apiKey()).name));
-        assertEquals(new TreeSet<>(), missing, "APIs without a request in ForbiddenRequests");
-        return served;
-    }
-
-    /** Waits until all partitions have leaders and all groups are loaded. Kafka accepts requests a moment earlier. */
-    private static void awaitStart(int port) {
-        try (var session = new Session("start", port)) {
-            session.awaitLeaders(VISIBLE_TOPIC, 1);
-            var group = new OffsetFetchRequestData.OffsetFetchRequestGroup()
-                    .setGroupId(ALLOWED_GROUP)
-                    .setTopics(null);
-            Session.await("the group", () -> {
-                OffsetFetchResponseData found =
-                        session.quietly(new OffsetFetchRequestData().setGroups(List.of(group)), 8);
-                return found.groups().get(0).errorCode() == 0;
-            });
+            assertEquals(List.of(cluster.id(TOPIC)), assigned);
         }
     }
 
-    /** Sends each request on its own connection, because the broker closes some of them. */
-    private List<String> ask(int port, Uuid topicId) {
-        awaitStart(port);
-        var lines = new ArrayList<String>();
-        for (var request : ForbiddenRequests.all(topicId)) {
-            if (!apis.contains(request.message().apiKey())) {
-                continue;
-            }
-            for (int version : request.versions()) {
-                try (var session = new Session("forbidden", port)) {
-                    session.transcript().name(topicId.toString(), "id of the topic");
-                    try {
-                        session.call(request.message(), version);
-                    } catch (IllegalStateException e) {
-                        session.transcript().note(request.name() + " v" + version + ": " + e.getMessage());
-                    }
-                    session.transcript().lines().forEach(line -> lines.add(request.name() + " · " + masked(line)));
+    /** Runs after the other tests, because its users delete what they may delete. */
+    @Test
+    @Order(2)
+    void eachApiNeedsExactlyTheRightsThatItNeedsInKafka() throws IOException {
+        var flaws = new ConcurrentSkipListSet<String>();
+        assertAlike(cluster -> {
+            var lines = new ArrayList<String>();
+            for (var listener : Listener.values()) {
+                for (var request : requests(cluster.ofMatrix(listener), listener)) {
+                    request.versions()
+                            .forEach(version -> lines.addAll(row(cluster, listener, request, version, flaws)));
                 }
             }
+            return lines;
+        });
+        assertEquals("", String.join("\n", flaws));
+        assertFalse(Files.readString(pair.peer().output()).contains("failed unexpectedly"));
+    }
+
+    /** No right; each needed right withdrawn; exactly the needed rights; and everything, but a needed right denied. */
+    private static List<Rights> columns(GuardedRequest request, Listener listener) {
+        var needed = request.rights(listener == Listener.CONTROLLER);
+        var withdrawn = needed.stream()
+                .map(lost -> Rights.only(
+                        needed.stream().filter(right -> !right.equals(lost)).toList()));
+        return Stream.of(
+                        Stream.of(NONE),
+                        withdrawn,
+                        Stream.of(Rights.only(needed)),
+                        needed.stream().map(Rights::allBut))
+                .flatMap(Function.identity())
+                .distinct()
+                .toList();
+    }
+
+    /** @param flaws gets what is wrong even if Kafka agrees */
+    private static List<String> row(
+            GuardedCluster cluster, Listener listener, GuardedRequest request, int version, Set<String> flaws) {
+        var needed = request.rights(listener == Listener.CONTROLLER);
+        var lines = new ArrayList<String>();
+        var withLess = new ArrayList<String>();
+        for (var rights : columns(request, listener)) {
+            var answer = cluster.ask(rights, listener, request.message(version), version);
+            var line = line(listener, request, version, rights, answer);
+            lines.add(line);
+            // Rights on the cluster show the names of all topics or groups in some responses.
+            if (answer.contains(SECRET)
+                    && rights.allowed().stream().noneMatch(right -> right.type() == ResourceType.CLUSTER)) {
+                flaws.add("Reveals a hidden name: " + line);
+            }
+            if (!rights.equals(Rights.only(needed))) {
+                withLess.add(outline(answer));
+            } else if (!needed.isEmpty() && (isRefusal(answer) || withLess.contains(outline(answer)))) {
+                flaws.add("Needs other rights: " + line);
+            }
         }
-        lines.add(subscribeToAll(port, topicId));
         return lines;
     }
 
-    /**
-     * Subscribes to all topics by a regular expression. The group must get only topics that the client may describe.
-     */
-    private static String subscribeToAll(int port, Uuid secretTopic) {
-        var request = new ConsumerGroupHeartbeatRequestData()
-                .setGroupId(ALLOWED_GROUP)
-                .setMemberId("m")
-                .setRebalanceTimeoutMs(60_000)
-                .setSubscribedTopicRegex(".*")
-                .setTopicPartitions(List.of());
-        var topics = new HashSet<Uuid>();
-        try (var session = new Session("regex", port)) {
-            Session.await("an assignment", () -> {
-                // Joining again returns the whole assignment each time.
-                ConsumerGroupHeartbeatResponseData answer = session.quietly(request, 1);
-                assertEquals(0, answer.errorCode(), answer.errorMessage());
-                answer.assignment().topicPartitions().forEach(topic -> topics.add(topic.topicId()));
-                return !topics.isEmpty();
-            });
+    private static List<String> askAll(GuardedCluster cluster, Rights rights, Subjects subjects) {
+        var lines = new ArrayList<String>();
+        for (var listener : Listener.values()) {
+            for (var request : requests(subjects, listener)) {
+                for (int version : request.versions()) {
+                    var answer = cluster.ask(rights, listener, request.message(version), version);
+                    lines.add(line(listener, request, version, rights, answer));
+                }
+            }
         }
-        return "regex · " + topics.size() + " topics, the secret one among them: " + topics.contains(secretTopic);
+        return lines;
     }
 
-    /**
-     * Kafka has no message for this error, or one that repeats the whole request, while we always explain it. The
-     * leader epochs are higher because our broker was restarted.
-     */
-    private static String masked(String line) {
-        return line.replaceAll("\"Request Request\\(.*? needs [A-Z_]+ permission.\"", "null")
+    private static List<GuardedRequest> requests(Subjects subjects, Listener listener) {
+        return GuardedRequests.about(subjects).stream()
+                .filter(request -> listener == Listener.BROKER || !NOT_ON_CONTROLLER.contains(request.api()))
+                .filter(request -> APIS.get(listener).contains(request.api()))
+                .toList();
+    }
+
+    /** Refusals are compared in full. A user who may do almost everything sees internal topics, in Kafka's own order. */
+    private static String line(Listener listener, GuardedRequest request, int version, Rights rights, String answer) {
+        boolean isRough =
+                !isRefusal(answer) && (request.isRough() || !rights.denied().isEmpty());
+        return listener + " " + request.api() + " v" + version + ", " + request.name() + " with " + rights + ":"
+                + (isRough ? outline(answer) : masked(answer));
+    }
+
+    private static boolean isRefusal(String answer) {
+        return REFUSAL.matcher(answer).find();
+    }
+
+    /** Whether a response refuses anything, and the resources that it names. */
+    private static String outline(String answer) {
+        return (isRefusal(answer) ? "refused " : "allowed ")
+                + NAME.matcher(answer)
+                        .results()
+                        .map(MatchResult::group)
+                        .distinct()
+                        .sorted()
+                        .toList();
+    }
+
+    /** Kafka has no message for CLUSTER_AUTHORIZATION_FAILED, or one that repeats the whole request. */
+    private static String masked(String answer) {
+        return answer.replaceAll("\"Request Request\\(.*? needs [A-Z_]+ permission.\"", "null")
                 .replace("\"Cluster authorization failed.\"", "null")
-                .replaceAll("\"leaderEpoch\":\\d+", "\"leaderEpoch\":*");
+                .replaceAll("\"producerId\":\\d+", "\"producerId\":*");
+    }
+
+    private static GuardedCluster ours() {
+        return CLUSTERS.get(pair.peer());
+    }
+
+    private static void assertAlike(Function<GuardedCluster, List<String>> scenario) {
+        var lines = pair.both(broker -> scenario.apply(CLUSTERS.get(broker)));
+        System.out.println("Compared " + lines.get(0).size() + " responses");
+        assertEquals("", Transcript.difference(lines.get(0), lines.get(1)));
     }
 }

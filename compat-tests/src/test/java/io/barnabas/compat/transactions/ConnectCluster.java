@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,7 @@ final class ConnectCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(180);
 
     private final String bootstrapServers;
+    private final Map<String, String> overrides;
     private final Path folder;
     private final List<Path> files;
     private final List<Worker> workers;
@@ -48,6 +50,12 @@ final class ConnectCluster implements AutoCloseable {
 
     /** @param folder for the files and the output of the workers */
     ConnectCluster(String bootstrapServers, Path folder) throws IOException {
+        this(bootstrapServers, folder, Map.of());
+    }
+
+    /** @param overrides settings of the workers, but not of the clients that create and check the topics */
+    ConnectCluster(String bootstrapServers, Path folder, Map<String, String> overrides) throws IOException {
+        this.overrides = overrides;
         this.bootstrapServers = bootstrapServers;
         this.folder = Files.createDirectories(folder);
         files = IntStream.range(0, FILES)
@@ -229,7 +237,9 @@ final class ConnectCluster implements AutoCloseable {
         }
 
         void start() throws IOException {
-            process = ConnectProgram.WORKER.start(folder, name + "-" + ++starts, settings);
+            var all = new HashMap<>(settings);
+            all.putAll(overrides);
+            process = ConnectProgram.WORKER.start(folder, name + "-" + ++starts, all);
         }
 
         void assertAlive() {

@@ -70,9 +70,14 @@ final class StreamsApplication implements AutoCloseable {
 
     /** @param folder for the application's state */
     StreamsApplication(String bootstrapServers, Path folder, SplittableRandom random) {
+        this(bootstrapServers, folder, random, Map.of());
+    }
+
+    /** @param overrides settings of the application itself, but not of the clients that write and check its topics */
+    StreamsApplication(String bootstrapServers, Path folder, SplittableRandom random, Map<String, String> overrides) {
         this.bootstrapServers = bootstrapServers;
         this.random = random;
-        streams = streams(folder);
+        streams = streams(folder, overrides);
         producer = new KafkaProducer<>(
                 Map.of(
                         "bootstrap.servers", bootstrapServers,
@@ -94,7 +99,7 @@ final class StreamsApplication implements AutoCloseable {
         streams.start();
     }
 
-    private KafkaStreams streams(Path folder) {
+    private KafkaStreams streams(Path folder, Map<String, String> overrides) {
         var builder = new StreamsBuilder();
         var words = builder.<String, String>stream("lines")
                 .peek((key, line) -> {
@@ -131,6 +136,7 @@ final class StreamsApplication implements AutoCloseable {
         // A stream thread that has failed does not leave the group, so its session must expire soon.
         settings.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6_000);
         settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 1_000);
+        settings.putAll(overrides);
         var application = new KafkaStreams(builder.build(), settings);
         application.setUncaughtExceptionHandler(failure -> {
             deaths.incrementAndGet();
