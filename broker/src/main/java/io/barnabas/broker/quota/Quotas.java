@@ -57,7 +57,11 @@ public final class Quotas {
         renewConnectionRules();
     }
 
-    /** @throws ConfigException if the limits for addresses are malformed */
+    /**
+     * Begins with the limits of the configuration.
+     *
+     * @throws ConfigException if the limits for addresses are malformed
+     */
     public static Quotas of(BrokerConfig config, Telemetry telemetry, Clock clock) {
         return new Quotas(config, telemetry, clock);
     }
@@ -84,7 +88,7 @@ public final class Quotas {
         }
     }
 
-    /** @param current the node's configuration with its dynamic configs */
+    /** Applies the node's configuration with its dynamic configs. */
     public synchronized void reconfigure(BrokerConfig current) {
         config = current;
         try {

@@ -47,7 +47,8 @@ class AddressGateTest {
         listeners.node.configure(Map.of(PER_IP, "1", OVERRIDES, TWO + ":2"));
         assertFalse(client(ONE).isOpen());
         assertTrue(isServed(first));
-        assertTrue(isServed(client(TWO)) && isServed(client(TWO)));
+        assertTrue(isServed(client(TWO)));
+        assertTrue(isServed(client(TWO)));
         assertFalse(client(TWO).isOpen());
         assertTrue(isServed(listeners.connect("CONTROLLER", ONE, "app")));
 
@@ -69,7 +70,8 @@ class AddressGateTest {
     void anAddressOverItsRateIsHeldAndThenClosedUnanswered() {
         setRate(null, 2);
         setRate(TWO, 100);
-        assertTrue(isServed(client(ONE)) && isServed(client(ONE)));
+        assertTrue(isServed(client(ONE)));
+        assertTrue(isServed(client(ONE)));
         var third = client(ONE);
         assertFalse(isServed(third));
         assertTrue(Stream.generate(() -> client(TWO)).limit(5).allMatch(AddressGateTest::isServed));
