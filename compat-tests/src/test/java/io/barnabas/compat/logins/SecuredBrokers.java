@@ -19,6 +19,9 @@ import io.barnabas.compat.logins.Attempt.Login;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -66,8 +69,6 @@ final class SecuredBrokers implements AutoCloseable {
                 .withListener("LOGIN", "SASL_SSL", Kdc.HOST)
                 .withListener("SHORT", "SASL_PLAINTEXT", Kdc.HOST)
                 .withListener("UNSIGNED", "SASL_PLAINTEXT")
-                .withScramUser("SCRAM-SHA-256", "alice", PASSWORD)
-                .withScramUser("SCRAM-SHA-512", "alice", PASSWORD)
                 .withJvmOption(kdc.jvmOption())
                 .withJvmOption(provider.jvmOption());
         pair = BrokerPair.started(folder, SetUp.ONE_NODE, settings(kdc), extras);
@@ -102,7 +103,7 @@ final class SecuredBrokers implements AutoCloseable {
         return settings;
     }
 
-    /** Creates the topics, the right of alice, and a delegation token of hers. */
+    /** Creates the topics, and the right, the passwords and a delegation token of alice. */
     void fill() throws Exception {
         for (var broker : List.of(pair.kafka(), pair.peer())) {
             try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
@@ -112,6 +113,10 @@ final class SecuredBrokers implements AutoCloseable {
                         new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL),
                         new AccessControlEntry("User:alice", "*", AclOperation.ALL, AclPermissionType.ALLOW));
                 admin.createAcls(List.of(right)).all().get();
+                for (var mechanism : List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
+                    var user = new UserScramCredentialUpsertion("alice", new ScramCredentialInfo(mechanism, 4096), PASSWORD);
+                    admin.alterUserScramCredentials(List.of(user)).all().get();
+                }
             }
             var alice = new HashMap<String, Object>(authority.client("CN=alice").settings(Format.PKCS12));
             alice.putAll(Map.of("bootstrap.servers", broker.bootstrapServers("MUTUAL"), "security.protocol", "SSL"));
