@@ -1,6 +1,7 @@
-// Reads a JSON list of ways to connect. For each, writes and reads a record, and prints the topics or the error.
+// Reads a JSON list of ways to connect. For each, writes a record, and prints the topics or the error.
 const { readFileSync } = require('node:fs')
 const { setDefaultResultOrder } = require('node:dns')
+const { connect } = require('node:net')
 const { setTimeout: sleep } = require('node:timers/promises')
 const { Kafka, Partitioners, logLevel } = require('kafkajs')
 
@@ -11,9 +12,17 @@ const topic = 'alice'
 
 /** @param {Visit} visit */
 async function tour({ address, twice, ssl, sasl }) {
+  let sockets = 0
+  let logins = 0
+  /** @type {import('kafkajs').ISocketFactory} */
+  const countedSocket = ({ host, port, onConnect }) => {
+    sockets++
+    return connect({ host, port }, onConnect)
+  }
   const kafka = new Kafka({
     brokers: [address],
     ssl,
+    socketFactory: ssl ? undefined : countedSocket,
     sasl: /** @type {import('kafkajs').SASLOptions | undefined} */ (
       sasl && { ...sasl, oauthBearerProvider: async () => ({ value: sasl.password }) }
     ),
@@ -24,8 +33,6 @@ async function tour({ address, twice, ssl, sasl }) {
   })
   const admin = kafka.admin()
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
-  let logins = 0
-  let connections = 0
   producer.on(producer.events.REQUEST, ({ payload }) => {
     logins += Number(payload.apiName === 'SaslHandshake')
   })
@@ -35,10 +42,11 @@ async function tour({ address, twice, ssl, sasl }) {
     await producer.connect()
     const write = () => producer.send({ topic, messages: [{ value: 'value' }] })
     const [{ baseOffset }] = await write()
-    connections = logins
-    while (twice && logins === connections) {
+    for (let isDone = !twice; !isDone; ) {
+      const before = { sockets, logins }
       await sleep(50)
       await write()
+      isDone = logins > before.logins && sockets === before.sockets
     }
     const [{ high }] = await admin.fetchTopicOffsets(topic)
     return Number(high) > Number(baseOffset) ? `sees [${topics.sort().join(', ')}]` : `ends at ${high}`

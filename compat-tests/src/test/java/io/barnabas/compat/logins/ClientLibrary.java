@@ -11,7 +11,7 @@ interface ClientLibrary {
     boolean supports(Attempt attempt);
 
     /**
-     * On each visit, writes a record to {@link SecuredBrokers#TOPIC}, reads it, and lists the topics.
+     * On each visit, writes a record to {@link SecuredBrokers#TOPIC}, checks that it is there, and lists the topics.
      *
      * @return for each visit {@code sees [TOPIC, ...]}, or {@code TLS fails} or {@code login fails} with what the
      *     client tells its user

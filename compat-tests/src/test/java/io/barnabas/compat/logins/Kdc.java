@@ -4,10 +4,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 import io.barnabas.broker.client.security.Jaas;
 import io.barnabas.storage.testing.FreePorts;
+import org.apache.kerby.KOptions;
 import org.apache.kerby.kerberos.kerb.KrbException;
+import org.apache.kerby.kerberos.kerb.client.KrbKdcOption;
+import org.apache.kerby.kerberos.kerb.client.KrbOption;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
 /** Apache Kerby on loopback. It also becomes the KDC of this JVM. */
@@ -21,6 +27,9 @@ final class Kdc implements AutoCloseable {
 
     private static final String CONFIG_PROPERTY = "java.security.krb5.conf";
 
+    /** A strong reference. Without it, the logger could be collected and lose its level. */
+    private static final Logger KERBY = Logger.getLogger("org.apache.kerby");
+
     private final Path folder;
     private final int port = FreePorts.take(1).get(0);
     private final SimpleKdcServer server = new SimpleKdcServer();
@@ -28,6 +37,7 @@ final class Kdc implements AutoCloseable {
     /** Starts with the principals alice and {@link #BROKER}, and these. */
     Kdc(Path folder, String... principals) throws IOException, KrbException {
         this.folder = Files.createDirectories(folder);
+        KERBY.setLevel(Level.SEVERE);
         server.setWorkDir(Files.createDirectory(folder.resolve("kerby")).toFile());
         server.setKdcRealm(REALM);
         server.setKdcHost("127.0.0.1");
@@ -75,10 +85,15 @@ final class Kdc implements AutoCloseable {
                 + keytab(principal) + "\" principal=\"" + principal + "@" + REALM + "\";";
     }
 
-    /** Does what kinit does. */
+    /** Does what {@code kinit -r} does. */
     void fillCache(String principal, Path cache) throws KrbException {
         var client = server.getKrbClient();
-        client.storeTicket(client.requestTgt(principal, keytab(principal).toFile()), cache.toFile());
+        var options = new KOptions();
+        options.add(KrbOption.CLIENT_PRINCIPAL, principal);
+        options.add(KrbOption.USE_KEYTAB, true);
+        options.add(KrbOption.KEYTAB_FILE, keytab(principal).toFile());
+        options.add(KrbKdcOption.RENEWABLE, true);
+        client.storeTicket(client.requestTgt(options), cache.toFile());
     }
 
     /** Whoever reads krb5.conf from now on finds the KDC's port closed. */
@@ -91,7 +106,8 @@ final class Kdc implements AutoCloseable {
     }
 
     private void writeConfig(int kdcPort) throws IOException {
-        Files.writeString(config(), """
+        // A renewal may read the file at any moment.
+        var next = Files.writeString(folder.resolve("krb5.next"), """
                 [libdefaults]
                 default_realm = %1$s
                 udp_preference_limit = 1
@@ -106,6 +122,7 @@ final class Kdc implements AutoCloseable {
                   kdc = 127.0.0.1:%2$d
                 }
                 """.formatted(REALM, kdcPort));
+        Files.move(next, config(), StandardCopyOption.ATOMIC_MOVE);
     }
 
     @Override

@@ -8,10 +8,13 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 
 import io.barnabas.broker.client.security.ClientMechanism;
 import io.barnabas.broker.client.security.Jaas;
 import io.barnabas.broker.client.security.KerberosClient;
+import io.barnabas.broker.client.security.Renewal;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.Listener;
@@ -94,8 +97,7 @@ class KerberosIT {
     void aTicketCacheIsReadAgainAtEachRenewal() throws Exception {
         var cache = folder.resolve("cache");
         settings.putAll(RENEW_AT_ONCE);
-        try (var client = client(Jaas.KERBEROS_MODULE + " required useTicketCache=true refreshKrb5Config=true"
-                + " ticketCache=\"" + cache + "\";")) {
+        try (var client = client(jaasOfCache(cache))) {
             assertTrue(tryToLogIn(client).contains("the ticket cache has no valid ticket: run kinit"));
             kdc.fillCache("alice", cache);
             Wait.until(() -> tryToLogIn(client).equals(ALICE));
@@ -106,6 +108,39 @@ class KerberosIT {
                 return tryToLogIn(client).equals("User:Bob");
             });
         }
+    }
+
+    @Test
+    void aKeytabLoginIsRenewedThroughAnOutage() throws Exception {
+        renewThroughAnOutage(kdc.jaas("alice"));
+    }
+
+    @Test
+    void aCachedTicketIsRenewedThroughAnOutageWithoutKinit() throws Exception {
+        var cache = folder.resolve("cache");
+        kdc.fillCache("alice", cache);
+        renewThroughAnOutage(jaasOfCache(cache));
+    }
+
+    private void renewThroughAnOutage(String jaas) throws IOException {
+        var messages = new CopyOnWriteArrayList<String>();
+        var log = Logger.getLogger(Renewal.class.getName());
+        log.setFilter(record -> !messages.add(record.getMessage()));
+        settings.putAll(RENEW_AT_ONCE);
+        try (var client = client(jaas)) {
+            assertEquals(ALICE, logIn(client));
+            kdc.goAway();
+            Wait.until(() -> messages.stream().anyMatch(message -> message.contains("Connection refused")));
+            kdc.comeBack();
+            Wait.until(() -> messages.contains("The renewal of the Kerberos ticket works again."));
+            assertEquals(ALICE, logIn(client));
+        } finally {
+            log.setFilter(null);
+        }
+    }
+
+    private static String jaasOfCache(Path cache) {
+        return Jaas.KERBEROS_MODULE + " required useTicketCache=true refreshKrb5Config=true ticketCache=\"" + cache + "\";";
     }
 
     @Test
