@@ -44,7 +44,8 @@ record JavaClient(Path jar, Kdc kdc, OAuthProvider provider) implements ClientLi
         return Files.readAllLines(folder.resolve("java.out"));
     }
 
-    private Properties settings(Visit visit) {
+    /** The client file for a visit. */
+    Properties settings(Visit visit) {
         var attempt = visit.attempt();
         var settings = new Properties();
         settings.put("bootstrap.servers", visit.address());

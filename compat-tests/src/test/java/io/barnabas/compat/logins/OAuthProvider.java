@@ -8,6 +8,7 @@ import no.nav.security.mock.oauth2.MockOAuth2Server;
 /** An OAuth server on loopback. With client credentials, it issues tokens for the client's id and scope. */
 final class OAuthProvider implements AutoCloseable {
     static final String AUDIENCE = "kafka";
+    static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     static final String CLASSES = "org.apache.kafka.common.security.oauthbearer.";
 
     private static final String ISSUER = "company";
@@ -24,7 +25,7 @@ final class OAuthProvider implements AutoCloseable {
     }
 
     String jvmOption() {
-        return "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=" + tokenUrl() + "," + server.jwksUrl(ISSUER);
+        return "-D" + ALLOWED_URLS + "=" + tokenUrl() + "," + server.jwksUrl(ISSUER);
     }
 
     /** The keys with which a listener checks tokens, without a prefix. */

@@ -1,10 +1,20 @@
 package io.barnabas.compat.logins;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.compat.clients.OtherClient;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.logins.ClientLibrary.Visit;
@@ -80,6 +90,33 @@ class SecuredClientsIT {
         var missing = KafkaJs.missing();
         assumeTrue(missing.isEmpty(), missing::get);
         check(new JavaScriptClient());
+    }
+
+    /** Our tools read the client files of Kafka's, and must get into both products. */
+    @Test
+    void theClientOfOurTools() {
+        var files = new JavaClient(OtherClient.current(), kdc, provider);
+        var logins = Set.of("client-credentials", "unsigned-token", "kerberos");
+        System.setProperty(OAuthProvider.ALLOWED_URLS, provider.tokenUrl());
+        try {
+            var seen = Stream.of(brokers.pair.kafka(), brokers.pair.peer())
+                    .flatMap(broker -> visits(files, broker))
+                    .filter(visit -> logins.contains(visit.attempt().name()))
+                    .map(visit -> topicsWith(files.settings(visit)));
+            assertEquals(Collections.nCopies(2 * logins.size(), Set.of(SecuredBrokers.TOPIC)), seen.toList());
+        } finally {
+            System.clearProperty(OAuthProvider.ALLOWED_URLS);
+        }
+    }
+
+    private static Set<String> topicsWith(Properties file) {
+        var settings = file.stringPropertyNames().stream().collect(Collectors.toMap(key -> key, file::getProperty));
+        var address = URI.create("kafka://" + settings.get("bootstrap.servers"));
+        var bootstrap = List.of(new HostPort(address.getHost(), address.getPort()));
+        try (var security = ClientSecurity.of(SecuritySettings.of(settings));
+                var client = new Client(bootstrap, "test", Client.Limits.within(60_000), security)) {
+            return new Topics(client).all().keySet();
+        }
     }
 
     private void check(ClientLibrary client) throws Exception {

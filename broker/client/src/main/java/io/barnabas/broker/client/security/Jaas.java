@@ -76,6 +76,10 @@ public final class Jaas {
         var configuration = read(file);
         for (var section : sections) {
             var entries = configuration.getAppConfigurationEntry(section);
+            if (entries == null) {
+                // The JDK takes a byte order mark for a letter of the first name.
+                entries = configuration.getAppConfigurationEntry("\uFEFF" + section);
+            }
             if (entries != null) {
                 var place = "The section " + section + " of " + file;
                 return Optional.of(choose(Stream.of(entries).map(Jaas::entryOf).toList(), mechanism, place));

@@ -153,7 +153,8 @@ public final class OAuthUrl {
         if (bytes.length > MAX_BYTES) {
             throw new IOException("it has more than " + MAX_BYTES + " bytes");
         }
-        return new String(bytes, UTF_8);
+        // Editors on Windows begin a file with a byte order mark.
+        return new String(bytes, UTF_8).replaceFirst("^\\uFEFF", "");
     }
 
     /** Without the user and the query, which can hold secrets. */

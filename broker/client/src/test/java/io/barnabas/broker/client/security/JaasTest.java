@@ -126,8 +126,8 @@ class JaasTest {
     }
 
     @Test
-    void aClientFindsItsSection() throws IOException {
-        useFile("\r\nKafkaClient {\r\n\t%1$s required\r\n\tpassword=\" blank \";\r\n};");
+    void aClientFindsItsSectionInAFileFromWindows() throws IOException {
+        useFile("\uFEFFKafkaClient {\r\n\t%1$s required\r\n\tpassword=\" blank \";\r\n};");
         var entry = Jaas.ofClient(SecuritySettings.of(Map.of("sasl.mechanism", "PLAIN")));
         assertEquals(Optional.of(" blank "), entry.option("password"));
         assertFalse(entry.toString().contains("blank"));

@@ -28,6 +28,9 @@ public final class OAuthServer implements ServerMechanism {
             "oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler";
     private static final byte[] ACKNOWLEDGEMENT = {1};
 
+    /** A name goes into logs, forwarded requests and refusals, whose strings hold 32,767 bytes. */
+    private static final int MAX_NAME_LENGTH = 4096;
+
     private final TokenCheck check;
     private final Clock clock;
 
@@ -114,6 +117,9 @@ public final class OAuthServer implements ServerMechanism {
                 return new Challenge(ByteBuffer.wrap(rejected.json().getBytes(StandardCharsets.UTF_8)));
             }
             var wanted = message.authorizationId();
+            if (Math.max(wanted.length(), accepted.subject().length()) > MAX_NAME_LENGTH) {
+                return Refusal.invalid("the name has more than " + MAX_NAME_LENGTH + " characters");
+            }
             if (!wanted.isEmpty() && !wanted.equals(accepted.subject())) {
                 return new Refusal(
                         "Authentication failed: Client requested an authorization id (" + wanted

@@ -117,7 +117,7 @@ class OAuthClientTest {
 
     @Test
     void aFileIsReadForEachLogin() throws IOException {
-        var file = Files.writeString(folder.resolve("token"), "one\r\n");
+        var file = Files.writeString(folder.resolve("token"), "\uFEFFone\r\n");
         settings.put(URL, "file:" + file);
         assertThrows(SettingsException.class, () -> client(Map.of()));
         System.setProperty(Provider.ALLOWED_URLS, "file:" + file);

@@ -156,6 +156,16 @@ class OAuthServerTest {
     }
 
     @Test
+    void aNameHasALimit() {
+        var name = "a".repeat(4096);
+        try (var server = server("")) {
+            assertEquals("User:" + name, outcome(server, token(KEY, claims -> claims.setSubject(name))));
+            var step = server.begin().accept(message(token(KEY, claims -> claims.setSubject(name + "a"))));
+            assertEquals(Refusal.invalid("the name has more than 4096 characters"), step);
+        }
+    }
+
+    @Test
     void noDamagedMessageThrowsOrGivesAnotherUser() {
         var random = new Random(1);
         var good = message(GOOD);
