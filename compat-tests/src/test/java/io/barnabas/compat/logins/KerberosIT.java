@@ -140,7 +140,8 @@ class KerberosIT {
     }
 
     private static String jaasOfCache(Path cache) {
-        return Jaas.KERBEROS_MODULE + " required useTicketCache=true refreshKrb5Config=true ticketCache=\"" + cache + "\";";
+        return Jaas.KERBEROS_MODULE + " required useTicketCache=true refreshKrb5Config=true ticketCache=\"" + cache
+                + "\";";
     }
 
     @Test

@@ -114,7 +114,8 @@ final class SecuredBrokers implements AutoCloseable {
                         new AccessControlEntry("User:alice", "*", AclOperation.ALL, AclPermissionType.ALLOW));
                 admin.createAcls(List.of(right)).all().get();
                 for (var mechanism : List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
-                    var user = new UserScramCredentialUpsertion("alice", new ScramCredentialInfo(mechanism, 4096), PASSWORD);
+                    var user = new UserScramCredentialUpsertion(
+                            "alice", new ScramCredentialInfo(mechanism, 4096), PASSWORD);
                     admin.alterUserScramCredentials(List.of(user)).all().get();
                 }
             }
