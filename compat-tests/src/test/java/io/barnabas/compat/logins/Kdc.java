@@ -21,7 +21,7 @@ final class Kdc implements AutoCloseable {
     static final String REALM = "EXAMPLE.COM";
 
     /** The name that Java's clients find for 127.0.0.1, and so put into a broker's principal. */
-    static final String HOST = hostName();
+    static final String HOST = InetAddress.getLoopbackAddress().getCanonicalHostName();
 
     static final String BROKER = "kafka/" + HOST;
 
@@ -52,14 +52,6 @@ final class Kdc implements AutoCloseable {
         }
         comeBack();
         System.setProperty(CONFIG_PROPERTY, config().toString());
-    }
-
-    private static String hostName() {
-        try {
-            return InetAddress.getByName("127.0.0.1").getCanonicalHostName();
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     private void add(String principal) throws KrbException {

@@ -172,7 +172,7 @@ class OAuthServerTest {
         try (var server = server("")) {
             for (int i = 0; i < 300; i++) {
                 var bytes = Arrays.copyOf(good, i % 5 == 0 ? random.nextInt(good.length) : good.length);
-                random.ints(2, 0, good.length).filter(at -> at < bytes.length).forEach(at -> bytes[at] ^= 1 + at % 7);
+                random.ints(2, 0, good.length).filter(at -> at < bytes.length).forEach(at -> bytes[at] ^= 0x15);
                 if (server.begin().accept(bytes) instanceof Success success) {
                     assertEquals(ALICE, success.principal().text());
                 }
