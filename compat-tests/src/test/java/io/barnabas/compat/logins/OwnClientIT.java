@@ -188,7 +188,7 @@ class OwnClientIT {
         Consumer<Client> works = client -> assertEquals(1, client.brokers().size());
         onBoth("OPEN", login("SASL_PLAINTEXT", "PLAIN", "bob", PASSWORD), works);
         for (var format : Format.values()) {
-            onBoth("MUTUAL", with(tls("SSL"), authority.client("CN=alice").settings(format)), works);
+            onBoth("MUTUAL", with(tls("SSL"), authority.client("CN=alice").keys(format)), works);
         }
         onBoth("ELSEWHERE", with(tls("SSL"), Map.of("ssl.endpoint.identification.algorithm", "")), works);
     }
