@@ -1,5 +1,8 @@
 package io.barnabas.broker.network;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -16,10 +19,21 @@ public final class FrameReads implements RecvByteBufAllocator {
     private static final int READS_A_TURN = 16;
 
     private final RecvByteBufAllocator others = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_A_TURN);
-    private final FrameDecoder frames;
+    private final Supplier<ByteBuf> targets;
+    private final BooleanSupplier isShortOfMemory;
 
     public FrameReads(FrameDecoder frames) {
-        this.frames = frames;
+        this(frames::target, frames::isShortOfMemory);
+    }
+
+    private FrameReads(Supplier<ByteBuf> targets, BooleanSupplier isShortOfMemory) {
+        this.targets = targets;
+        this.isShortOfMemory = isShortOfMemory;
+    }
+
+    /** For a connection with TLS, whose bytes must be decrypted before they go into a frame. */
+    static FrameReads ofCiphertext(BooleanSupplier isShortOfMemory) {
+        return new FrameReads(() -> null, isShortOfMemory);
     }
 
     @Override
@@ -36,12 +50,12 @@ public final class FrameReads implements RecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
-            var target = frames.target();
+            var target = targets.get();
             if (target != null) {
                 return target.retain();
             }
             // A connection that must wait for memory keeps this buffer, and there may be thousands of them.
-            return frames.isShortOfMemory()
+            return isShortOfMemory.getAsBoolean()
                     ? allocator.ioBuffer(FrameDecoder.UNCOUNTED_BYTES)
                     : others.allocate(allocator);
         }

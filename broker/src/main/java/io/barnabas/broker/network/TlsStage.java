@@ -66,6 +66,12 @@ final class TlsStage extends ChannelDuplexHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         this.context = context;
+        context.channel().config().setRecvByteBufAllocator(FrameReads.ofCiphertext(this::isShortOfMemory));
+    }
+
+    private boolean isShortOfMemory() {
+        var frames = context.pipeline().get(FrameDecoder.class);
+        return frames != null && frames.isShortOfMemory();
     }
 
     @Override
