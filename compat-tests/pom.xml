@@ -183,6 +183,13 @@
 
   <profiles>
     <profile>
+      <!-- The slow tests of this module wait much of the time, and stop only their own brokers. -->
+      <id>slow</id>
+      <properties>
+        <test.forks>2</test.forks>
+      </properties>
+    </profile>
+    <profile>
       <!-- bin/bench: compares Barnabas with Apache Kafka. -->
       <id>bench</id>
       <build>

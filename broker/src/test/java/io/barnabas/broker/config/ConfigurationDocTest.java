@@ -20,7 +20,7 @@ class ConfigurationDocTest {
 
     /** The keys without effect. A name that ends with * stands for all keys that begin like it. */
     private static final List<Subject> IDLE = List.of(
-            new Subject("security", "ssl.protocol sasl.kerberos.kinit.cmd"),
+            new Subject("security", "early.start.listeners ssl.protocol sasl.kerberos.kinit.cmd"),
             new Subject(
                     "plugins, which are refused",
                     "principal.builder.class alter.config.policy.class.name create.topic.policy.class.name"
