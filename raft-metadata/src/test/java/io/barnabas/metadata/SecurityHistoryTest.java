@@ -175,9 +175,11 @@ class SecurityHistoryTest {
     }
 
     private static List<Path> filesWithRecords(Path folder) throws IOException {
-        try (var all = Stream.concat(Files.walk(folder.resolve("log")), Files.walk(folder.resolve("snapshot")))) {
+        try (var log = Files.walk(folder.resolve("log"));
+                var snapshots = Files.walk(folder.resolve("snapshot"))) {
             // JRaft's own file only names the index and the voters of a snapshot.
-            return all.filter(file -> Files.isRegularFile(file) && !file.endsWith("__raft_snapshot_meta"))
+            return Stream.concat(log, snapshots)
+                    .filter(file -> Files.isRegularFile(file) && !file.endsWith("__raft_snapshot_meta"))
                     .toList();
         }
     }

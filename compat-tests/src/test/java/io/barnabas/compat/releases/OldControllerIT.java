@@ -71,7 +71,8 @@ class OldControllerIT {
         var broker = nodes.get(1);
         broker.install(null);
         try (var cluster = ChildCluster.started(nodes);
-                var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
+                var admin =
+                        Admin.create(Map.of("bootstrap.servers", cluster.node(2).bootstrapServers()))) {
             assertRefused(
                     UnsupportedVersionException.class,
                     admin.alterUserScramCredentials(USER).all());

@@ -51,6 +51,7 @@ enum Released {
         node.install(build.distribution());
     }
 
+    @SuppressWarnings("try") // The lock only has to be held.
     synchronized Build build() throws IOException, InterruptedException {
         var kept = KEPT.resolve(label);
         try (var lock = FolderLock.take(KEPT)) {

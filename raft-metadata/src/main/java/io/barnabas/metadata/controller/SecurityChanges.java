@@ -46,7 +46,11 @@ public final class SecurityChanges {
         return controller.call(now -> DeleteAclsDecider.delete(now, request, requester));
     }
 
-    /** @param keys derives the keys that are stored from a valid upsertion */
+    /**
+     * Sets and removes SCRAM credentials.
+     *
+     * @param keys derives the keys that are stored from a valid upsertion
+     */
     public CompletionStage<AlterUserScramCredentialsResponse> alterUsers(
             AlterUserScramCredentialsRequest request,
             Function<ScramCredentialUpsertion, UserScramCredentialRecord> keys) {
@@ -54,6 +58,8 @@ public final class SecurityChanges {
     }
 
     /**
+     * Sets and removes quotas.
+     *
      * @param knownHosts the names of the request's {@code ip} entities that are addresses or could be resolved. The
      *     controller does not wait for a name server itself
      */
@@ -72,13 +78,13 @@ public final class SecurityChanges {
         return controller.call(now -> new TokensDecider(now, rules, requester).create(request, owner, ids.get()));
     }
 
-    /** @param rules null if tokens are turned off */
+    /** Extends the life of a token. The rules are null if tokens are turned off. */
     public CompletionStage<RenewDelegationTokenResponse> renewToken(
             RenewDelegationTokenRequest request, TokenRules rules) {
         return controller.call(now -> new TokensDecider(now, rules, requester).renew(request));
     }
 
-    /** @param rules null if tokens are turned off */
+    /** Removes a token or sets its expiry. The rules are null if tokens are turned off. */
     public CompletionStage<ExpireDelegationTokenResponse> expireToken(
             ExpireDelegationTokenRequest request, TokenRules rules) {
         return controller.call(now -> new TokensDecider(now, rules, requester).expire(request));

@@ -16,7 +16,7 @@ import io.barnabas.storage.runtime.Clock;
 public final class SecurityHandlers {
     private SecurityHandlers() {}
 
-    /** @param cluster the newest committed metadata */
+    /** The handlers of a controller, whose cluster shows the newest committed metadata. */
     public static List<Handler<?>> ofController(
             BrokerConfig config, Controller controller, Cluster cluster, Clock clock) {
         var changes = new LocalChanges(config, controller, clock);

@@ -29,6 +29,8 @@ class SecretCheckTest {
                 "1",
                 "listeners",
                 "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093",
+                "controller.quorum.voters",
+                "1@localhost:9093",
                 "controller.listener.names",
                 "CONTROLLER",
                 TokenSecret.KEY,
