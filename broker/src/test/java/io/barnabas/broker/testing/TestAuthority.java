@@ -90,7 +90,7 @@ public final class TestAuthority {
                 .notAfter(end));
     }
 
-    /** @param change gets a builder for an EC key and a certificate that is valid for a year */
+    /** A certificate from a changed builder, which begins with an EC key and a life of a year. */
     public Issued issue(String subject, UnaryOperator<CertificateBuilder> change) {
         return new Issued(unchecked(() -> change.apply(builder(subject)).buildIssuedBy(root)));
     }

@@ -10,7 +10,7 @@ interface Engines {
     /** The name for the log. */
     String name();
 
-    /** @param tasks runs the signatures and the checks of certificates */
+    /** For an accepted connection. The executor runs the signatures and the checks of certificates. */
     SslHandler server(ByteBufAllocator buffers, Executor tasks);
 
     SslHandler client(ByteBufAllocator buffers, String host, int port, Executor tasks);

@@ -1,5 +1,6 @@
 package io.barnabas.broker.network.tls;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class AdminTlsIT {
         settings.put("ssl.client.auth", "required");
         settings.putAll(TestAuthority.prefixed("listener.name.admin.", own));
         var browser = authority.trust(Format.INLINE);
-        var server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (var tls = new AdminTls(TlsServer.config(settings), new Telemetry(), System::currentTimeMillis)) {
             server.setHttpsConfigurator(new HttpsConfigurator(tls.context()));
             server.start();

@@ -2,6 +2,7 @@ package io.barnabas.broker.network.tls;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -42,6 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Who gets through the handshake of a listener, and as which principal, with each engine. */
+@Tag("slow")
 class HandshakesIT {
     private static final Map<String, String> REQUIRED = Map.of("ssl.client.auth", "required");
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
@@ -152,7 +154,7 @@ class HandshakesIT {
     @EnumSource
     void garbageInAHandshakeClosesOnlyItsConnection(Engine engine) throws Exception {
         try (var server = new TlsServer(node, engine.settings);
-                var socket = new Socket("127.0.0.1", server.port)) {
+                var socket = new Socket(InetAddress.getLoopbackAddress(), server.port)) {
             socket.getOutputStream().write(new byte[] {0x16, 3, 1, 0, 8, 1, 0, 0, 4, 9, 9, 9, 9});
             awaitLine("SSL handshake failed");
             assertEquals("User:ANONYMOUS", TlsClient.principal(server.port, anonymous));
@@ -207,7 +209,6 @@ class HandshakesIT {
         }
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"rsa2048", "ecp384", "ed25519"})
     void nodesAndClientsMayHaveOtherKindsOfKeys(CertificateBuilder.Algorithm algorithm) throws Exception {
@@ -223,7 +224,6 @@ class HandshakesIT {
         }
     }
 
-    @Tag("slow")
     @Test
     void theJdkServesAnAuthorityWithKeysThatBoringSslLacks() throws Exception {
         var client = authority.issue("CN=app", builder -> builder.algorithm(CertificateBuilder.Algorithm.ed25519));
@@ -234,7 +234,6 @@ class HandshakesIT {
         }
     }
 
-    @Tag("slow")
     @Test
     void aResumedSessionEndsWithItsCertificate() throws Exception {
         try (var server = new TlsServer(node, REQUIRED)) {
@@ -297,7 +296,6 @@ class HandshakesIT {
     }
 
     /** The JUnit extension has a Netty of its own, beside that of the project under test. */
-    @Tag("slow")
     @Test
     void boringSslLoadsAgainInAnotherClassLoader() throws Exception {
         assumeTrue(OpenSsl.isAvailable());
@@ -310,7 +308,6 @@ class HandshakesIT {
         }
     }
 
-    @Tag("slow")
     @Test
     void theJdkTakesOverWithoutTheNativeLibrary() throws Exception {
         try (var loader = new URLClassLoader(classPath(false), ClassLoader.getPlatformClassLoader())) {
