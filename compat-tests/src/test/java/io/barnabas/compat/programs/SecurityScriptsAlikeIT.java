@@ -250,8 +250,17 @@ class SecurityScriptsAlikeIT {
     private static String comparable(String output) {
         var text = output.replaceFirst("(?s)(Error while executing ACL command: [^:\\n]*).*", "$1");
         var blocks = text.replace(": \n \t", ": \n\t").split("\n\n|(?<=already exists\\.|`)\n", -1);
-        return sorted(Stream.of(blocks).map(block -> sorted(block.lines()).replace('\n', '|')))
+        return sorted(Stream.of(blocks).map(block -> sorted(block.lines().map(SecurityScriptsAlikeIT::withSortedValues))
+                        .replace('\n', '|')))
                 + text.lines().count() + " lines\n";
+    }
+
+    /** Quotas whose hashes collide are printed in the order of the broker's response, which the protocol leaves open. */
+    private static String withSortedValues(String line) {
+        String[] parts = line.split(" are ", 2);
+        return line.startsWith("Quota configs")
+                ? parts[0] + " are " + sorted(Stream.of(parts[1].split(", ", -1)))
+                : line;
     }
 
     private static String sorted(Stream<String> lines) {
