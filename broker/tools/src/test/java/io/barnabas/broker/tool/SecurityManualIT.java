@@ -131,9 +131,11 @@ class SecurityManualIT {
         assertTrue(printed.toString().contains("The web page is at https://"), printed::toString);
         secretsAreOnlyInPrivateFiles(printed.toString());
 
-        var stranger = type("! barnabas topic list --command-config /dev/null --server 127.0.0.1:19001\n"
-                + "grep -v '^sasl\\|^security' cluster/admin.properties >tls; echo security.protocol=SSL >>tls\n"
-                + "for port in 4 7; do ! barnabas topic list --command-config tls --server 127.0.0.1:1900$port; done");
+        var stranger = type("""
+                ! barnabas topic list --command-config /dev/null --server 127.0.0.1:19001
+                grep -v '^sasl\\|^security' cluster/admin.properties >tls; echo security.protocol=SSL >>tls
+                for port in 4 7; do ! barnabas topic list --command-config tls --server 127.0.0.1:1900$port; done
+                """);
         assertEquals(
                 3,
                 stranger.lines()

@@ -48,8 +48,8 @@ final class NewPassword {
         return call.has(GENERATE) || generatesByDefault ? new NewPassword(Secrets.generate(), true) : checked(asked());
     }
 
+    @SuppressWarnings("SystemConsoleNull") // With this property, Java 22 to 24 also return null for a pipe.
     private static String asked() throws IOException {
-        // Java 22 to 24 would otherwise return a console also for a pipe.
         System.setProperty("jdk.console", "java.base");
         var console = System.console();
         if (console == null) {
