@@ -638,8 +638,12 @@ final class GuardedRequests {
 
     private void topics() {
         add("create a topic that exists", create(topic)).needs(onTopic(CREATE));
-        add("create a topic", create(FRESH + topic)).needs(new Right(CREATE, TOPIC, FRESH));
-        add("create any topic", create(FRESH + topic)).needs(onCluster(CREATE));
+        add("create a topic", create(FRESH + topic)).upTo(4).needs(new Right(CREATE, TOPIC, FRESH));
+        add("create any topic", create(FRESH + topic)).upTo(4).needs(onCluster(CREATE));
+        add("create any topic and see its configs", create(FRESH + topic))
+                .from(5)
+                .needs(onCluster(CREATE), new Right(DESCRIBE_CONFIGS, TOPIC, FRESH))
+                .roughly();
         add("create a topic and see its configs", create(FRESH + topic))
                 .from(5)
                 .needs(new Right(CREATE, TOPIC, FRESH), new Right(DESCRIBE_CONFIGS, TOPIC, FRESH))

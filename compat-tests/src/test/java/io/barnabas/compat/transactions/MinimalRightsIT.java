@@ -102,6 +102,7 @@ class MinimalRightsIT {
     }
 
     @Test
+    @SuppressWarnings("try")
     void connectCopiesFiles() throws Exception {
         var user = "connect";
         create(Stream.of(

@@ -93,7 +93,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AclsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String CLUSTER = "kafka-cluster";
     private static final String TOPIC = "orders";
     private static final String HIDDEN = "canary";
@@ -138,6 +138,7 @@ class AclsIT {
     }
 
     /** Asks the broker of node 1. */
+    @SuppressWarnings("TypeParameterUnusedInFormals")
     private static <R extends ApiMessage> R ask(String user, ApiMessage request, int version) throws IOException {
         return ask(user, nodes.brokerPort(1), request, version);
     }
