@@ -1,5 +1,6 @@
 package io.barnabas.broker.fuzz;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.logging.Handler;
@@ -11,9 +12,9 @@ import java.util.stream.Stream;
 /** What Jazzer calls, in a JVM of its own. The first byte of an input chooses one of the targets in the arguments. */
 public final class JazzerEntry {
     private static final Logger PRODUCT = Logger.getLogger("io.barnabas");
+    private static final List<Throwable> LOGGED = new ArrayList<>();
 
     private static List<Target> targets;
-    private static Throwable logged;
 
     private JazzerEntry() {}
 
@@ -24,7 +25,9 @@ public final class JazzerEntry {
         PRODUCT.addHandler(new Handler() {
             @Override
             public void publish(LogRecord line) {
-                logged = logged == null ? line.getThrown() : logged;
+                if (line.getThrown() != null) {
+                    LOGGED.add(line.getThrown());
+                }
             }
 
             @Override
@@ -37,12 +40,12 @@ public final class JazzerEntry {
     }
 
     public static void fuzzerTestOneInput(byte[] input) {
-        logged = null;
+        LOGGED.clear();
         if (input.length > 0) {
             targets.get((input[0] & 0xff) % targets.size()).run(Arrays.copyOfRange(input, 1, input.length));
         }
-        if (logged != null) {
-            throw new AssertionError("The product has logged an exception", logged);
+        if (!LOGGED.isEmpty()) {
+            throw new AssertionError("The product has logged an exception", LOGGED.get(0));
         }
     }
 }
