@@ -178,9 +178,14 @@ final class Dialer {
         });
     }
 
-    /** Whether an address has accepted the connection, but not answered yet. */
-    boolean isGreeting() {
-        return greeting != null && greeting.isUnderWay();
+    /**
+     * Whether an address has accepted the connection, but not answered yet, and a new attempt may do better. A TLS
+     * handshake with the last address keeps its turn: a new one would wait behind all clients of a busy node again.
+     */
+    boolean isWorthSkipping() {
+        boolean keepsItsTurn =
+                untried.isEmpty() && settings.security().protocol().usesTls();
+        return greeting != null && greeting.isUnderWay() && !keepsItsTurn;
     }
 
     /** What the node has not done yet. */

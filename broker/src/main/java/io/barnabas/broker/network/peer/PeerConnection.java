@@ -290,7 +290,7 @@ final class PeerConnection {
             if (link != null && link.login != null) {
                 link.login.fail(why);
             }
-            if (dialer != null && dialer.isGreeting()) {
+            if (dialer != null && dialer.isWorthSkipping()) {
                 dialer.skip(why);
             }
             failAll(late, why + " within " + late.peek().timeoutMs + " ms", false);

@@ -1,7 +1,10 @@
 package io.barnabas.broker.network.peer;
 
-import io.barnabas.protocol.wire.ApiMessage;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +31,7 @@ import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.message.MetadataFeedRequest;
+import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -162,6 +166,38 @@ class RefusedNodeIT {
     }
 
     @Test
+    void aSlowHandshakeOutlastsTheRequestsThatWaitForIt() throws Exception {
+        var loopback = InetAddress.getLoopbackAddress();
+        try (var busy = new ServerSocket(0, 1, loopback);
+                var links = new Links(Map.of(), new HostPort("127.0.0.1", busy.getLocalPort()))) {
+            var patient = links.peers.send(1, Lane.CONTROL, new DescribeClusterRequest(), LONG_MS);
+            // Only this connection is ever served.
+            try (var waiting = busy.accept();
+                    var real = new Socket(loopback, address("CONTROLLER").port())) {
+                real.getOutputStream().write(waiting.getInputStream().read());
+                var hasty = links.peers.send(1, Lane.CONTROL, new DescribeClusterRequest(), 1);
+                assertThrows(ExecutionException.class, hasty.toCompletableFuture()::get);
+                copy(waiting, real);
+                copy(real, waiting);
+                assertInstanceOf(
+                        DescribeClusterResponse.class,
+                        patient.toCompletableFuture().get());
+            }
+        }
+    }
+
+    private static void copy(Socket from, Socket to) {
+        new Thread(() -> {
+                    try {
+                        from.getInputStream().transferTo(to.getOutputStream());
+                    } catch (IOException e) {
+                        // The test has closed the sockets.
+                    }
+                })
+                .start();
+    }
+
+    @Test
     void aWrongPassword() {
         isRefused(login("node", "wrong"), false, "User:node", "refuses the login with PLAIN", "sasl.jaas.config");
     }
@@ -198,7 +234,9 @@ class RefusedNodeIT {
         var plaintext = Map.of("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
         try (var log = CapturedLog.of(Refusals.class.getName());
                 var links = new Links(plaintext, address("OPEN"))) {
-            Wait.until(() -> links.failure(Lane.CONTROL, new DescribeClusterRequest()).getMessage().contains("requires a login"));
+            Wait.until(() -> links.failure(Lane.CONTROL, new DescribeClusterRequest())
+                    .getMessage()
+                    .contains("requires a login"));
             assertEquals(1, log.lines("listener.security.protocol.map").size());
         }
     }
