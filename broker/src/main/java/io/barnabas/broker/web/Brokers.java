@@ -56,13 +56,9 @@ final class Brokers {
                 "clusterId", described.clusterId(),
                 "servedBy", parameters.nodeId(),
                 "controller", controller(cluster),
-                "restricted", logDirs.values().stream().anyMatch(Brokers::isRefused),
+                "restricted", logDirs.values().stream().anyMatch(ClusterReader::isRefused),
                 "recordsAreShown", parameters.recordsAreShown(),
                 "brokers", brokers);
-    }
-
-    private static boolean isRefused(DescribeLogDirsResponse response) {
-        return response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
     }
 
     private static Object logDir(DescribeLogDirsResponse.DescribeLogDirsResult dir) {

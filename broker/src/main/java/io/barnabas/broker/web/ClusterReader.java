@@ -81,6 +81,10 @@ final class ClusterReader implements AutoCloseable {
         return askBrokers(new DescribeLogDirsRequest().topics(null));
     }
 
+    static boolean isRefused(DescribeLogDirsResponse response) {
+        return response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
+    }
+
     /** The bytes of each partition's largest replica. */
     static Map<TopicPartition, Long> sizes(Collection<DescribeLogDirsResponse> logDirs) {
         Map<TopicPartition, Long> sizesBytes = new HashMap<>();

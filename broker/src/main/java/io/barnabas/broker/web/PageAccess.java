@@ -3,10 +3,12 @@ package io.barnabas.broker.web;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.controlplane.NodeConfig;
@@ -20,6 +22,7 @@ import io.barnabas.metadata.image.MetadataImage;
  * @param mechanisms with which visitors log in; empty if they are anonymous
  * @param tls of the connections to brokers, without a login
  * @param acls those that are enforced
+ * @param hasScram whether a user has a password for a mechanism in the metadata
  * @param whyClosed empty while the page is open
  */
 record PageAccess(
@@ -27,9 +30,10 @@ record PageAccess(
         List<String> mechanisms,
         Supplier<ClientSecurity> tls,
         Supplier<Collection<Acl>> acls,
+        BiPredicate<String, String> hasScram,
         Supplier<Optional<String>> whyClosed) {
-    static final PageAccess OPEN =
-            new PageAccess(false, List.of(), () -> ClientSecurity.NONE, List::of, Optional::empty);
+    static final PageAccess OPEN = new PageAccess(
+            false, List.of(), () -> ClientSecurity.NONE, List::of, (user, mechanism) -> false, Optional::empty);
 
     private static final String NO_LOGIN = "This cluster is secured, and visitors cannot log in here. Open the page of"
             + " a broker that has a listener with PLAIN, SCRAM or OAUTHBEARER. See \"Access\" in docs/web-page.md.";
@@ -47,6 +51,9 @@ record PageAccess(
                                 () -> nodeConfig.at(image.get()), listener.get().name())
                         : OPEN.tls,
                 config.enforcesAcls() ? () -> image.get().acls().all() : OPEN.acls,
+                (user, mechanism) -> Scram.named(mechanism)
+                        .map(scram -> image.get().scram().credential(user, scram.type()))
+                        .isPresent(),
                 () -> listener.isEmpty() || (asksBrokers && hasSecuredBroker(image.get()))
                         ? Optional.of(NO_LOGIN)
                         : Optional.empty());
@@ -59,6 +66,7 @@ record PageAccess(
                 mechanisms,
                 () -> tls.get().expecting(address.host(), address.port(), name),
                 acls,
+                hasScram,
                 whyClosed);
     }
 

@@ -34,15 +34,24 @@ final class TopicList {
                 replicas = Math.max(replicas, partition.replicaNodes().size());
             }
             listed.add(Answer.of(
-                    "name", topic.name(),
-                    "internal", topic.isInternal(),
-                    "partitions", topic.partitions().size(),
-                    "replicas", replicas,
-                    "cleanupPolicy", policies.get(topic.name()),
-                    "leaderless", leaderless,
-                    "underReplicated", underReplicated,
-                    "records", records,
-                    "sizeBytes", sizeBytes));
+                    "name",
+                    topic.name(),
+                    "internal",
+                    topic.isInternal(),
+                    "partitions",
+                    topic.partitions().size(),
+                    "replicas",
+                    replicas,
+                    "cleanupPolicy",
+                    policies.get(topic.name()),
+                    "leaderless",
+                    leaderless,
+                    "underReplicated",
+                    underReplicated,
+                    "records",
+                    records,
+                    "sizeBytes",
+                    logs.hidesSizes() ? null : sizeBytes));
         }
         return Answer.of("topics", listed);
     }
@@ -79,12 +88,17 @@ final class TopicList {
 
     /** The first offset, the end and the size of each partition. Unknown values are missing. */
     private record Logs(
-            Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends, Map<TopicPartition, Long> sizes) {
+            Map<TopicPartition, Long> starts,
+            Map<TopicPartition, Long> ends,
+            Map<TopicPartition, Long> sizes,
+            boolean hidesSizes) {
         static Logs read(ClusterReader cluster, List<MetadataResponseTopic> topics) {
+            var logDirs = cluster.logDirs().values();
             return new Logs(
                     cluster.offsets(topics, Topics.EARLIEST),
                     cluster.offsets(topics, Topics.LATEST),
-                    ClusterReader.sizes(cluster.logDirs().values()));
+                    ClusterReader.sizes(logDirs),
+                    logDirs.stream().anyMatch(ClusterReader::isRefused));
         }
 
         /**

@@ -1,6 +1,8 @@
 package io.barnabas.broker.web;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.barnabas.broker.client.security.ClientSecurity;
@@ -74,7 +76,7 @@ final class Visitors {
     private Sessions.Login verify(HttpExchange visitor) {
         var credentials = Credentials.of(visitor.getRequestHeaders().getFirst("Authorization"))
                 .orElseThrow(() -> new ApiException(ErrorCode.SASL_AUTHENTICATION_FAILED, "Log in as a Kafka user."));
-        for (var mechanism : access.mechanisms()) {
+        for (var mechanism : likelyFirst(credentials.user())) {
             if (credentials.suit(mechanism)
                     && isAccepted(credentials.over(access.tls().get(), mechanism))) {
                 return new Sessions.Login(credentials, mechanism);
@@ -87,6 +89,19 @@ final class Visitors {
         throw new ApiException(
                 ErrorCode.SASL_AUTHENTICATION_FAILED,
                 credentials.user() == null ? "The token is not accepted." : "The user or the password is wrong.");
+    }
+
+    /**
+     * Each mechanism that fails counts as a failed login. None is left out, so that the time of a refusal does not tell
+     * which users exist.
+     */
+    private List<String> likelyFirst(String user) {
+        Predicate<String> isStored =
+                mechanism -> user != null && access.hasScram().test(user, mechanism);
+        return access.mechanisms().stream()
+                .sorted(Comparator.comparingInt(
+                        mechanism -> isStored.test(mechanism) ? 0 : mechanism.equals("PLAIN") ? 1 : 2))
+                .toList();
     }
 
     private boolean isAccepted(ClientSecurity security) {

@@ -210,8 +210,34 @@ class SecuredPageIT {
             var answer = getAs(ALICE, path);
             assertTrue(answer.statusCode() == 200 && answer.body().contains("shown"), () -> path + answer.body());
         }
+        assertTrue(getAs(ALICE, "/api/topics").body().contains("\"sizeBytes\":null"));
         assertTrue(getAs(ALICE, "/api/cluster").body().contains("\"restricted\":true"));
         assertTrue(getAs(ADMIN, "/api/cluster").body().contains("\"restricted\":false"));
+    }
+
+    @Test
+    void aRightPasswordCausesNoFailedLogin() throws Exception {
+        var before = failedLogins();
+        assertEquals(200, getAs(ALICE, "/api/topics").statusCode());
+        assertEquals(200, getAs(ADMIN, "/api/topics").statusCode());
+        assertEquals(before, failedLogins());
+    }
+
+    private static String failedLogins() throws Exception {
+        // The page of metrics is kept for a moment, so wait until it shows a further successful login.
+        var old = metric("successful_authentication_total");
+        getAs(BOB, "/api/topics");
+        Wait.until(() -> !metric("successful_authentication_total").equals(old));
+        return metric("failed_authentication_total");
+    }
+
+    private static String metric(String name) throws Exception {
+        return send("GET", url + "/metrics", "Authorization", "Bearer " + TOKEN)
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("kafka_server_socket_server_metrics_" + name))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
