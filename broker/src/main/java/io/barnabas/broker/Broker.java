@@ -17,6 +17,7 @@ import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.config.SecurityWarnings;
 import io.barnabas.broker.config.UnenforcedSecurity;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
@@ -210,7 +211,7 @@ public final class Broker implements AutoCloseable {
     private void openAdminEndpoints(Telemetry telemetry) {
         if (!config.adminListeners().isEmpty()) {
             parts.add(AdminEndpoints.open(
-                    config.adminListeners(),
+                    config.adminEndpoints(),
                     security.ofAdminEndpoints(),
                     telemetry,
                     status::healthz,
@@ -222,6 +223,9 @@ public final class Broker implements AutoCloseable {
     private void startControlPlane(ControlPlane controllers, NodeIdentity identity) throws IOException {
         status.starting("waits until a controller is active, for which more than half of them must run");
         controllers.start(identity, onFatal);
+        if (config.isSecured() && controllers.metadata().image().scram().isEmpty()) {
+            SecurityWarnings.withoutScramUsers(config).ifPresent(LOG::warn);
+        }
     }
 
     /** @throws ConfigException if the configuration has security settings that Barnabas cannot enforce */

@@ -6,6 +6,7 @@ import java.util.Map;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.config.SecurityWarnings;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.EmptyVolumes;
 import io.barnabas.broker.logging.Logging;
@@ -79,6 +80,9 @@ public final class Main {
                         System.getProperty("user.name"),
                         arguments.file);
         var config = BrokerConfig.load(arguments.file, arguments.overrides);
+        if (config.isSecured()) {
+            SecurityWarnings.ofFile(arguments.file).ifPresent(log()::warn);
+        }
         SignalLog.start();
         DataOwner.warnIfRoot(config);
         var defaultClusterId = System.getProperty(DEFAULT_CLUSTER_ID);

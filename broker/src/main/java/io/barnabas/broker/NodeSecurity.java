@@ -46,7 +46,7 @@ final class NodeSecurity implements AutoCloseable {
             var logins = parts.add(Logins.of(config, telemetry, clock));
             users = new QuorumUsers(config, logins::apply);
             guards = new Guards(tls, logins, Quotas.of(config, telemetry, clock));
-            adminTls = config.adminListeners().stream().anyMatch(AdminListener::usesTls)
+            adminTls = config.adminEndpoints().stream().anyMatch(AdminListener::usesTls)
                     ? Optional.of(parts.add(new AdminTls(config, telemetry, clock::nowMs)))
                     : Optional.empty();
             acls = Acls.of(config, telemetry, clock);

@@ -273,7 +273,12 @@ public final class BrokerConfig {
     }
 
     /** The addresses that serve /metrics, /healthz and /readyz; may be empty. */
-    public List<AdminListener> adminListeners() {
+    public List<HostPort> adminListeners() {
+        return adminEndpoints().stream().map(AdminListener::address).toList();
+    }
+
+    /** The same with their protocols. */
+    public List<AdminListener> adminEndpoints() {
         return list("admin.listeners").stream().map(AdminListener::parse).toList();
     }
 

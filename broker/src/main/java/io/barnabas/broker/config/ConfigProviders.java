@@ -56,7 +56,7 @@ public final class ConfigProviders {
         var values = new TreeMap<>(written);
         values.replaceAll((key, text) -> VARIABLE.matcher(text)
                 .replaceAll(variable -> Matcher.quoteReplacement(providers.replace(key, variable))));
-        return new Resolved(values, List.copyOf(providers.failures));
+        return new Resolved(values, providers.failures.stream().distinct().toList());
     }
 
     /** Whether a key describes a provider. The table of broker keys cannot list those, because users choose the names. */

@@ -284,7 +284,6 @@ public final class EffectiveKeys {
 
     /** Kafka can change these while it runs. This broker reads them once, at start. */
     private static final Set<String> READ_AT_START = Set.of(
-            "config.providers",
             "listener.security.protocol.map",
             "listeners",
             "num.recovery.threads.per.data.dir",

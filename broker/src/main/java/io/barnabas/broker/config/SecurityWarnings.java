@@ -1,26 +1,90 @@
 package io.barnabas.broker.config;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** Says at each start what the configuration leaves open. */
-final class SecurityWarnings {
+/** Says at each start what the configuration leaves open, or locks. */
+public final class SecurityWarnings {
+    private static final Pattern COMMA_BETWEEN_USERS = Pattern.compile(",\\s*User:");
+
     private SecurityWarnings() {}
 
     static List<String> of(BrokerConfig config) {
         var warnings = new ArrayList<String>();
         UnenforcedSecurity.warning(config).ifPresent(warnings::add);
-        if (!config.enforcesAcls()) {
-            ofListeners(config).ifPresent(warnings::add);
-        }
+        (config.enforcesAcls() ? ofSuperUsers(config) : ofListeners(config)).ifPresent(warnings::add);
         if (config.isSecured()) {
-            config.adminListeners().stream()
+            config.adminEndpoints().stream()
                     .filter(listener ->
                             Listener.isBeyondLoopback(listener.address().host()))
                     .forEach(listener -> ofAdmin(listener, config, warnings));
         }
         return warnings;
+    }
+
+    /** The warning for a cluster that has no SCRAM user; empty if somebody can still log in to create one. */
+    public static Optional<String> withoutScramUsers(BrokerConfig config) {
+        boolean needsScram = config.isBroker()
+                && config.brokerListeners().stream()
+                        .allMatch(listener -> listener.protocol().usesSasl()
+                                && config.securityOf(listener.name()).list("sasl.enabled.mechanisms", "GSSAPI").stream()
+                                        .allMatch(mechanism -> mechanism.startsWith("SCRAM-")));
+        return needsScram
+                ? Optional.of(
+                        "Nobody can log in, because all listeners of this broker need SCRAM and the cluster has no"
+                                + " SCRAM user. Format a new cluster with --add-scram, or add a listener without SCRAM on"
+                                + " 127.0.0.1 until you have created the first user.")
+                : Optional.empty();
+    }
+
+    /** The warning for a configuration file with secrets that all users of the machine can read. */
+    public static Optional<String> ofFile(Path file) {
+        try {
+            if (!Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+                return Optional.empty();
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            return Optional.empty();
+        }
+        return ConfigFile.read(file).entrySet().stream()
+                .filter(line -> isSecret(line.getKey(), line.getValue()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .findFirst()
+                .map(key -> "Every user of this machine can read " + key + " in " + file
+                        + ". Restrict the file with chmod 600.");
+    }
+
+    private static boolean isSecret(String key, String value) {
+        var name = Objects.requireNonNullElse(ConfigSynonyms.listenerBase(key), key);
+        return ConfigTable.BROKER.find(name).filter(ConfigDefinition::sensitive).isPresent()
+                && !name.contains("certificate")
+                && !value.isBlank()
+                && !value.contains("${")
+                && (!name.equals("sasl.jaas.config") || value.matches("(?s).*(password|user_|clientSecret).*"));
+    }
+
+    private static Optional<String> ofSuperUsers(BrokerConfig config) {
+        var users = config.text("super.users").orElse("");
+        if (COMMA_BETWEEN_USERS.matcher(users).find()) {
+            return Optional.of("super.users has a comma in front of User:, and takes both parts for one name. Separate"
+                    + " principals by semicolons.");
+        }
+        return users.isEmpty()
+                        && !Boolean.parseBoolean(
+                                config.text("allow.everyone.if.no.acl.found").orElse(""))
+                ? Optional.of(
+                        "There is an authorizer, but super.users is empty. Unless ACLs allow it already, nobody can"
+                                + " manage ACLs, and nodes cannot join. Add an administrator and the nodes to super.users.")
+                : Optional.empty();
     }
 
     private static Optional<String> ofListeners(BrokerConfig config) {

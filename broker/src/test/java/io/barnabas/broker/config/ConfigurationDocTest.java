@@ -119,8 +119,8 @@ class ConfigurationDocTest {
     }
 
     private static String mode(ConfigDefinition key) {
-        // Kafka takes keys of SASL at run time only for a listener that is added then.
-        return EffectiveKeys.needsRestart(key.name()) || key.name().startsWith("sasl.")
+        // These two kinds are accepted at run time, as in Kafka, but only the file counts.
+        return EffectiveKeys.needsRestart(key.name()) || key.name().matches("sasl\\..*|config\\.providers")
                 ? "no"
                 : switch (key.updateMode()) {
                     case READ_ONLY -> "no";

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class EffectiveKeysTest {
         var idle = new ArrayList<String>();
         for (var key : EffectiveKeys.BROKER) {
             assertTrue(ConfigTable.BROKER.contains(key), key);
-            if (!sources.contains('"' + key + '"')
+            if (!isNamedIn(sources, key)
                     && topicKeys(key).stream().noneMatch(topicKey -> sources.contains('"' + topicKey + '"'))) {
                 idle.add(key);
             }
@@ -55,11 +56,27 @@ class EffectiveKeysTest {
             var key = ConfigTable.BROKER.get(name);
             if (key.dynamic() && !EffectiveKeys.needsRestart(name)) {
                 var value = key.defaultText() == null ? "1" : key.defaultText();
-                DynamicConfigs.refusal(current, Map.of(name, value), true)
+                var prefix = name.startsWith("ssl.") || name.startsWith("sasl.") ? "listener.name.plaintext." : "";
+                DynamicConfigs.refusal(current, Map.of(prefix + name, value), true)
                         .ifPresent(reason -> refused.add(name + ": " + reason));
             }
         }
         assertEquals(List.of(), refused);
+    }
+
+    /** The keys of security and quotas are put together from parts, such as "ssl.keystore." and "type". */
+    private static boolean isNamedIn(String sources, String key) {
+        return key.matches("(ssl|sasl|quota|controller\\.quota)\\..*")
+                ? hasParts(sources, key)
+                : sources.contains('"' + key + '"');
+    }
+
+    private static boolean hasParts(String sources, String text) {
+        return sources.contains('"' + text + '"')
+                || IntStream.range(1, text.length())
+                        .filter(at -> text.charAt(at) == '.' || text.charAt(at - 1) == '.')
+                        .anyMatch(at -> sources.contains('"' + text.substring(0, at) + '"')
+                                && hasParts(sources, text.substring(at)));
     }
 
     private static List<String> topicKeys(String brokerKey) {

@@ -1,5 +1,6 @@
 package io.barnabas.compat.differential;
 
+import io.barnabas.broker.config.ConfigType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -214,8 +215,8 @@ class DynamicConfigFactsTest {
         var differences = new ArrayList<String>();
         for (var key : ConfigTable.BROKER.all()) {
             // These values are class names. Barnabas loads assignors when the coordinator starts; Kafka loads the
-            // selector when the broker starts.
-            if (key.own()
+            // selector when the broker starts, and the classes of logins at once. Barnabas checks those where a listener uses them.
+            if (key.own() || key.type() == ConfigType.CLASS
                     || !EffectiveKeys.BROKER.contains(key.name())
                     || Set.of("group.consumer.assignors", "replica.selector.class")
                             .contains(key.name())) {

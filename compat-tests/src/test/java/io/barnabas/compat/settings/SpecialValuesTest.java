@@ -1,5 +1,6 @@
 package io.barnabas.compat.settings;
 
+import io.barnabas.broker.config.ConfigType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +68,8 @@ class SpecialValuesTest {
             if (ours.isPresent() != refused) {
                 wrong.add("\nBarnabas: " + value + " " + ours);
             }
-            if (!value.key().own() && !value.scope().equals("broker-dynamic")) {
+            // Kafka tries to load even a class without a name. Barnabas takes that for none.
+            if (!value.key().own() && value.key().type() != ConfigType.CLASS && !value.scope().equals("broker-dynamic")) {
                 var kafkas = refusalOfKafka(value);
                 if (kafkas.isPresent() != refused) {
                     wrong.add("\nKafka: " + value + " " + kafkas);

@@ -121,7 +121,10 @@ public final class Jaas {
                 .filter(entry -> PASSWORD_MODULES.contains(module) && PASSWORD_MODULES.contains(entry.module()))
                 .toList();
         if (own.isEmpty() && related.isEmpty()) {
-            throw new SettingsException(place + " must name the login module " + module + " for " + mechanism + ".");
+            throw new SettingsException(place + " must name the login module " + module + " for " + mechanism
+                    + (mechanism.equals("GSSAPI")
+                            ? ", which is Kafka's default mechanism. For another one, set sasl.mechanism in a client file, or sasl.enabled.mechanisms and sasl.mechanism.* on a node."
+                            : "."));
         }
         var options = new HashMap<String, String>();
         own.forEach(entry -> entry.options().forEach(options::putIfAbsent));
