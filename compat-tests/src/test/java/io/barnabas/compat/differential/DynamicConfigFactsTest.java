@@ -1,6 +1,5 @@
 package io.barnabas.compat.differential;
 
-import io.barnabas.broker.config.ConfigType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +14,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ClientMetricsConfigs;
 import io.barnabas.broker.config.ConfigDescription;
 import io.barnabas.broker.config.ConfigTable;
+import io.barnabas.broker.config.ConfigType;
 import io.barnabas.broker.config.DescribedConfig;
 import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.broker.config.EffectiveKeys;
@@ -215,8 +215,10 @@ class DynamicConfigFactsTest {
         var differences = new ArrayList<String>();
         for (var key : ConfigTable.BROKER.all()) {
             // These values are class names. Barnabas loads assignors when the coordinator starts; Kafka loads the
-            // selector when the broker starts, and the classes of logins at once. Barnabas checks those where a listener uses them.
-            if (key.own() || key.type() == ConfigType.CLASS
+            // selector when the broker starts, and the classes of logins at once. Barnabas checks those where a
+            // listener uses them.
+            if (key.own()
+                    || key.type() == ConfigType.CLASS
                     || !EffectiveKeys.BROKER.contains(key.name())
                     || Set.of("group.consumer.assignors", "replica.selector.class")
                             .contains(key.name())) {

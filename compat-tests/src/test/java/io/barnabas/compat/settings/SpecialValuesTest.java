@@ -1,6 +1,5 @@
 package io.barnabas.compat.settings;
 
-import io.barnabas.broker.config.ConfigType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.TreeSet;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.ConfigTable;
+import io.barnabas.broker.config.ConfigType;
 import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.broker.config.EffectiveKeys;
 import io.barnabas.broker.config.GroupConfigs;
@@ -69,7 +69,9 @@ class SpecialValuesTest {
                 wrong.add("\nBarnabas: " + value + " " + ours);
             }
             // Kafka tries to load even a class without a name. Barnabas takes that for none.
-            if (!value.key().own() && value.key().type() != ConfigType.CLASS && !value.scope().equals("broker-dynamic")) {
+            if (!value.key().own()
+                    && value.key().type() != ConfigType.CLASS
+                    && !value.scope().equals("broker-dynamic")) {
                 var kafkas = refusalOfKafka(value);
                 if (kafkas.isPresent() != refused) {
                     wrong.add("\nKafka: " + value + " " + kafkas);

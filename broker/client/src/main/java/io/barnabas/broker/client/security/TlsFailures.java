@@ -21,6 +21,7 @@ public final class TlsFailures {
     /** BoringSSL reports some certificates that it does not trust as an internal error. */
     private static final Pattern ABOUT_OUR_CERTIFICATE =
             Pattern.compile("alert.*(certificate|unknown_ca|access_denied|decrypt_error|internal_error)");
+
     private static final Pattern NOTHING_IN_COMMON = Pattern.compile(
             "protocol_version|handshake_failure|insufficient_security|no appropriate protocol|unsupported_protocol");
     private static final Pattern NOT_TLS =
