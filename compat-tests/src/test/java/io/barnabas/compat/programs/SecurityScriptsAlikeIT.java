@@ -255,10 +255,10 @@ class SecurityScriptsAlikeIT {
                 + text.lines().count() + " lines\n";
     }
 
-    /** Quotas whose hashes collide are printed in the order of the broker's response, which the protocol leaves open. */
+    /** The protocol leaves the order of quotas and mechanisms open. Kafka's order of mechanisms differs between JVMs. */
     private static String withSortedValues(String line) {
         String[] parts = line.split(" are ", 2);
-        return line.startsWith("Quota configs")
+        return line.startsWith("Quota configs") || line.startsWith("SCRAM credential configs")
                 ? parts[0] + " are " + sorted(Stream.of(parts[1].split(", ", -1)))
                 : line;
     }
