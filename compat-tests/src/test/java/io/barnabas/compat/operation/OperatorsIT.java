@@ -5,11 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -117,8 +124,8 @@ class OperatorsIT {
     }
 
     /**
-     * Apache Kafka's authorizer refuses everybody except super users, here even the broker itself. Barnabas has no
-     * authorizer, so it must not start with this config.
+     * Apache Kafka's authorizer refuses everybody except super users, here even the broker itself. A node of Barnabas
+     * needs no rights for its own controller, so it starts, and refuses the clients.
      */
     @Test
     void anAuthorizerIsNeverIgnored() throws Exception {
@@ -126,15 +133,20 @@ class OperatorsIT {
             if (broker.product() == Product.APACHE_KAFKA) {
                 broker.startUntilItSays("ClusterAuthorizationException");
             } else {
-                assertEquals(1, broker.startInVain());
+                broker.start();
+                try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
+                    var created = admin.createTopics(List.of(new NewTopic("t", 1, (short) 1)))
+                            .all();
+                    assertInstanceOf(
+                            TopicAuthorizationException.class,
+                            assertThrows(ExecutionException.class, created::get).getCause());
+                }
             }
             return Files.readString(broker.output());
         });
         assertTrue(output.get(0).contains("principal=User:ANONYMOUS"), () -> output.get(0));
         assertTrue(
-                output.get(1)
-                        .contains(" ERROR The broker cannot start. This version cannot enforce authorizer.class.name "),
-                () -> output.get(1));
+                output.get(1).contains("Principal = User:ANONYMOUS is Denied operation = CREATE"), () -> output.get(1));
     }
 
     private static Process shell(String command) throws IOException {
