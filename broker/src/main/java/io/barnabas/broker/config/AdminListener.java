@@ -11,7 +11,7 @@ public record AdminListener(HostPort address, boolean usesTls) {
 
     private static final Pattern SCHEME = Pattern.compile("(?i)^http(s?)://");
 
-    /** @throws ConfigException if the text has another form */
+    /** Reads an entry, and throws a {@link ConfigException} if it has another form. */
     public static AdminListener parse(String text) {
         var scheme = SCHEME.matcher(text);
         boolean usesTls = scheme.find() && !scheme.group(1).isEmpty();

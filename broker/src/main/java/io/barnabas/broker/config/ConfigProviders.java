@@ -37,6 +37,8 @@ public final class ConfigProviders {
     private final List<String> failures = new ArrayList<>();
 
     /**
+     * A configuration after its providers have been asked.
+     *
      * @param values with the variables replaced, as far as possible
      * @param failures a sentence for each variable that is left
      */

@@ -35,6 +35,7 @@ class LoginBrowserIT {
     Path home;
 
     @Test
+    @SuppressWarnings("try") // An interrupt while the cluster stops may end the test.
     void aVisitorLogsInSeesTheirTopicAndLogsOut() throws Exception {
         try (var cluster = Cluster.start(home.resolve("cluster"), 1, "--secure");
                 var browser = Browser.start()) {
