@@ -16,11 +16,11 @@ import org.apache.kerby.kerberos.kerb.client.KrbKdcOption;
 import org.apache.kerby.kerberos.kerb.client.KrbOption;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
-/** Apache Kerby on loopback. It also becomes the KDC of this JVM. */
+/** A Kerberos KDC (Apache Kerby) on loopback. Until it is closed, this JVM uses its krb5.conf. */
 final class Kdc implements AutoCloseable {
     static final String REALM = "EXAMPLE.COM";
 
-    /** The name that Java's clients find for 127.0.0.1, and so put into a broker's principal. */
+    /** The host in the broker's principal. Java clients get it by a reverse lookup of 127.0.0.1. */
     static final String HOST = InetAddress.getLoopbackAddress().getCanonicalHostName();
 
     static final String BROKER = "kafka/" + HOST;
@@ -34,7 +34,7 @@ final class Kdc implements AutoCloseable {
     private final int port = FreePorts.take(1).get(0);
     private final SimpleKdcServer server = new SimpleKdcServer();
 
-    /** Starts with the principals alice and {@link #BROKER}, and these. */
+    /** Starts the KDC, and creates alice, {@link #BROKER} and the given principals, each with a keytab. */
     Kdc(Path folder, String... principals) throws IOException, KrbException {
         this.folder = Files.createDirectories(folder);
         KERBY.setLevel(Level.SEVERE);
@@ -77,7 +77,7 @@ final class Kdc implements AutoCloseable {
                 + keytab(principal) + "\" principal=\"" + principal + "@" + REALM + "\";";
     }
 
-    /** Does what {@code kinit -r} does. */
+    /** Writes a renewable ticket-granting ticket to a ticket cache, as {@code kinit -r} does. */
     void fillCache(String principal, Path cache) throws KrbException {
         var client = server.getKrbClient();
         var options = new KOptions();
@@ -88,7 +88,7 @@ final class Kdc implements AutoCloseable {
         client.storeTicket(client.requestTgt(options), cache.toFile());
     }
 
-    /** Whoever reads krb5.conf from now on finds the KDC's port closed. */
+    /** Simulates an outage until {@link #comeBack}: the KDC keeps running, but krb5.conf names a closed port. */
     void goAway() throws IOException {
         writeConfig(FreePorts.take(1).get(0));
     }
@@ -98,7 +98,7 @@ final class Kdc implements AutoCloseable {
     }
 
     private void writeConfig(int kdcPort) throws IOException {
-        // A renewal may read the file at any moment.
+        // Replaced atomically, because a ticket renewal may read the file at any moment.
         var next = Files.writeString(folder.resolve("krb5.next"), """
                 [libdefaults]
                 default_realm = %1$s

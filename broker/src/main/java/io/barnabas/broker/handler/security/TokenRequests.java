@@ -5,12 +5,15 @@ import io.barnabas.broker.request.RequestContext;
 
 /** What the four APIs for delegation tokens have in common. */
 final class TokenRequests {
-    /** The time in a response that refuses a request. */
+    /** The value of the timestamps in an error response. */
     static final long NO_TIME = -1;
 
     private TokenRequests() {}
 
-    /** Anonymous clients may not use these APIs. Nor may holders of a token, who could otherwise outlive it. */
+    /**
+     * Whether the client may use these APIs. Anonymous clients may not. Nor may a client that has logged in with a
+     * delegation token, because it could create new tokens and so keep its access for ever.
+     */
     static boolean areAllowed(RequestContext context) {
         return context.principal().proof() == Principal.Proof.CREDENTIALS;
     }

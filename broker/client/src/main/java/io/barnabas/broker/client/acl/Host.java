@@ -6,13 +6,17 @@ import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /**
- * The address of a client, prepared for comparisons with ACLs. The host of an ACL matches if its key is a prefix of the
- * client's key. That key consists of the size of the address, one character for each of its bits, and its text.
+ * The address of a client, prepared for comparisons with ACLs. Addresses and the hosts of ACLs are turned into string
+ * keys, so that one test covers all kinds of host: an ACL matches if its key is a prefix of the client's key.
+ *
+ * <p>The key of an address is its size in bytes, a 0 or 1 for each of its bits, its text, and a slash. The text is
+ * there because Kafka compares single addresses as strings. The key of a network ends after the bits of its prefix, and
+ * the key of {@code *} is empty.
  */
 public final class Host {
     private static final Pattern IPV4 = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
     private static final Pattern PREFIX_LENGTH = Pattern.compile("\\+?0*\\d{1,3}");
-    /** No client's key begins like this. */
+    /** The key for a host that matches no client: no client's key begins with it. */
     private static final String OF_NOBODY = "-";
 
     private final String text;

@@ -30,8 +30,9 @@ public final class KerberosServer implements ServerMechanism {
     private static final int MAX_BYTES = 128 * 1024;
 
     /**
-     * The codes for a client or ticket that is not valid yet, and for a replay, which two logins in the same instant
-     * can seem to be. The JDK has them only in its messages.
+     * Kerberos errors that go away on a retry: the client (21) or its ticket (33) is not valid yet, or a replay (34),
+     * for which two logins in the same instant can be mistaken. As in Kafka, they close the connection without a
+     * response, so that the client retries. The JDK exposes the code only in the message of its exception.
      */
     private static final Pattern PASSES_BY_ITSELF = Pattern.compile("\\((21|33|34)\\)");
 
@@ -62,7 +63,7 @@ public final class KerberosServer implements ServerMechanism {
         return server;
     }
 
-    /** That of krb5.conf. Without one, DEFAULT accepts nobody. */
+    /** The default realm of krb5.conf. Empty if there is none; the rule DEFAULT then matches no principal. */
     private static String defaultRealm() {
         try {
             return new KerberosPrincipal("anybody").getRealm();
@@ -71,7 +72,7 @@ public final class KerberosServer implements ServerMechanism {
         }
     }
 
-    /** Without a host name the JDK looks nothing up, and accepts tickets for the subject's one principal. */
+    /** Passes no host name, so the JDK asks no name server and accepts tickets for the principal in {@link #keys}. */
     private SaslServer newDialog() throws SaslException {
         var server = Kerberos.callAs(
                 keys,
@@ -82,7 +83,10 @@ public final class KerberosServer implements ServerMechanism {
         return server;
     }
 
-    /** A client is who its ticket says, whomever it asks to act as. Some clients send a short name there. */
+    /**
+     * Ignores the authorization id and takes the principal of the ticket. A different id is not refused, because some
+     * clients send their short name in it.
+     */
     private static void authorize(Callback[] callbacks) throws UnsupportedCallbackException {
         for (var callback : callbacks) {
             if (!(callback instanceof AuthorizeCallback request)) {
