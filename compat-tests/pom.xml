@@ -187,6 +187,7 @@
       <id>slow</id>
       <properties>
         <test.forks>2</test.forks>
+        <test.jvm.tier>1</test.jvm.tier>
       </properties>
     </profile>
     <profile>

@@ -56,7 +56,7 @@ public final class BrokerPair implements AutoCloseable {
     private static ChildCluster started(
             Product product, Path home, SetUp setUp, Map<String, String> settings, Extras extras) {
         try {
-            return ChildCluster.started(setUp.prepare(product, home, settings, extras));
+            return ChildCluster.started(setUp.prepare(product, home, ChildBroker.keepingOldRecords(settings), extras));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

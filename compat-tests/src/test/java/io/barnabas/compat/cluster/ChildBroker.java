@@ -242,6 +242,16 @@ public final class ChildBroker implements AutoCloseable {
         Files.write(configFile(), lines);
     }
 
+    /**
+     * Adds a setting so that the retention is never applied. Requests that are compared have fixed timestamps, which are
+     * older than the retention allows.
+     */
+    public static Map<String, String> keepingOldRecords(Map<String, String> settings) {
+        var all = new LinkedHashMap<>(settings);
+        all.putIfAbsent("log.initial.task.delay.ms", Integer.toString(Integer.MAX_VALUE));
+        return all;
+    }
+
     public static ChildBroker started(Product product, Path home, Map<String, String> overrides) throws IOException {
         ChildBroker broker = new ChildBroker(product, home, overrides, List.of());
         broker.start();
@@ -340,13 +350,18 @@ public final class ChildBroker implements AutoCloseable {
     /** Starts the JVM and does not wait for the broker. */
     public void launch() throws IOException {
         var command = distribution == null
-                ? product.command(configFile(), jvmOptions, keepsLog)
+                ? product.command(configFile(), withClassArchive(), keepsLog)
                 : Product.commandOfDistribution(distribution, configFile(), jvmOptions);
         command.command().addAll(0, launcher);
         process = command.directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()))
                 .start();
+    }
+
+    private List<String> withClassArchive() throws IOException {
+        return Stream.concat(ClassArchive.options(product).stream(), jvmOptions.stream())
+                .toList();
     }
 
     /** Starts the JVM, waits for it to end by itself, and returns its exit code. */

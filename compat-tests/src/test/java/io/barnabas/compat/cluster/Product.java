@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -109,6 +110,7 @@ public enum Product {
     public static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
 
     private static final String MAIN_CLASS = "kafka.Kafka";
+    private static final String LOGGER = "slf4j-jdk14";
     private static final String KAFKA_HOME = System.getProperty("kafka.home");
 
     /** The system property with the path of the unpacked distribution; null if there is none. */
@@ -125,9 +127,8 @@ public enum Product {
      * @param keepsLog whether Apache Kafka writes its log; Barnabas always does
      */
     public ProcessBuilder command(Path configFile, List<String> jvmOptions, boolean keepsLog) {
-        var home = homeProperty == null ? null : System.getProperty(homeProperty);
-        if (home != null) {
-            return commandOfDistribution(Path.of(home), configFile, jvmOptions);
+        if (!runsFromClassPath()) {
+            return commandOfDistribution(Path.of(System.getProperty(homeProperty)), configFile, jvmOptions);
         }
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -135,6 +136,10 @@ public enum Product {
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath(keepsLog || this != APACHE_KAFKA), MAIN_CLASS, configFile.toString()));
         return new ProcessBuilder(command);
+    }
+
+    boolean runsFromClassPath() {
+        return homeProperty == null || System.getProperty(homeProperty) == null;
     }
 
     static ProcessBuilder commandOfDistribution(Path home, Path configFile, List<String> jvmOptions) {
@@ -235,7 +240,9 @@ public enum Product {
         }
         return entries.stream()
                 .filter(this::needs)
-                .filter(jar -> keepsLog || !jar.contains("slf4j-jdk14"))
+                .filter(jar -> keepsLog || !jar.contains(LOGGER))
+                // A class archive covers the first entries. They must be jars, and the same with and without a log.
+                .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar") || entry.contains(LOGGER)))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 }

@@ -25,18 +25,14 @@ final class Comparisons {
     /** Only scenarios whose names contain a match are run. */
     static final Pattern WANTED = Pattern.compile(System.getProperty("scenario", ""));
 
-    /**
-     * Low limits, so that scenarios need neither long waits nor many members. The brokers never check the retention,
-     * because some scenarios write records that are older than it allows.
-     */
+    /** Low limits, so that scenarios need neither long waits nor many members. */
     private static final Map<String, String> SETTINGS = Map.of(
             "group.max.size", "4",
             "group.consumer.max.size", "3",
             "group.min.session.timeout.ms", "300",
             "group.consumer.min.session.timeout.ms", "500",
             "group.consumer.min.heartbeat.interval.ms", "100",
-            "transaction.abort.timed.out.transaction.cleanup.interval.ms", "20",
-            "log.retention.check.interval.ms", Integer.toString(Integer.MAX_VALUE));
+            "transaction.abort.timed.out.transaction.cleanup.interval.ms", "20");
 
     private final Path home;
     private final SetUp setUp;

@@ -69,6 +69,9 @@ class FailedLogDirIT {
                 // checkpoints every five seconds anyway.
                 "log.flush.offset.checkpoint.interval.ms",
                 "1000",
+                // The records have timestamps of 1970.
+                "log.retention.ms",
+                "-1",
                 "broker.heartbeat.interval.ms",
                 "100");
         try (var broker = ChildBroker.startedForLittleWork(product, folder.resolve("broker"), settings);

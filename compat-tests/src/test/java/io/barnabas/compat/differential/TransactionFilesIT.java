@@ -79,7 +79,10 @@ class TransactionFilesIT {
     }
 
     private ChildBroker started(Product product) throws Exception {
-        return ChildBroker.started(product, folder.resolve(product.name()), TransactionLogScenarios.UNVERIFIED);
+        return ChildBroker.started(
+                product,
+                folder.resolve(product.name()),
+                ChildBroker.keepingOldRecords(TransactionLogScenarios.UNVERIFIED));
     }
 
     /** Fills several segments. The transaction of producer 9 remains open. */
