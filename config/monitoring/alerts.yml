@@ -107,3 +107,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
           description: "Raise LimitNOFILE or `ulimit -n`; see docs/operations.md."
+
+      - alert: CertificateExpires
+        expr: barnabas_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400 # adjust
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires soon, or has expired"
+          description: "Replace the keystore. The node loads it without a restart; see docs/security.md."
+
+      - alert: CertificateRefused
+        expr: barnabas_tls_renewal_refused > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.listener }} on {{ $labels.instance }} cannot use its changed keystore or truststore"
+          description: "It still uses the old ones, but would not start again. Its log says what is wrong."

@@ -198,7 +198,10 @@ class MonitoringIT {
 
     @Test
     void theAlertRulesWatchMetricsThatAreThere() throws Exception {
-        assertReported(namesIn("alerts.yml"));
+        var names = new TreeSet<>(namesIn("alerts.yml"));
+        // Only a listener with TLS has these. RenewalUnderLoadIT reads them.
+        names.removeAll(Set.of("barnabas_tls_certificate_expiry_timestamp_seconds", "barnabas_tls_renewal_refused"));
+        assertReported(names);
     }
 
     @Test

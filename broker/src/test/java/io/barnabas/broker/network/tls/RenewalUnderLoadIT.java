@@ -93,6 +93,7 @@ class RenewalUnderLoadIT {
             var gauge = "barnabas_tls_certificate_expiry_timestamp_seconds{listener=\"PLAINTEXT\",} ";
             var metrics = pages.get("/metrics").body();
             assertTrue(metrics.contains(gauge + (double) end.getEpochSecond()), metrics);
+            assertTrue(metrics.contains("barnabas_tls_renewal_refused{listener=\"PLAINTEXT\",} 0.0"), metrics);
 
             write("trust.pem", next.certificatePem());
             awaitRenewals(log, 4);
