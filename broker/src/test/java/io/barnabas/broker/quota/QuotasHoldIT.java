@@ -2,11 +2,11 @@ package io.barnabas.broker.quota;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestBroker;
@@ -38,7 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Java clients that go as fast as they can get their quota, within 10 %. A busy machine may slow a client down for a
- * while, so the test waits for one stretch of time at that rate. The total must never be above the quota.
+ * while, so the test waits until the average since the first windows fits. The total must never be above the quota.
  */
 @Tag("slow")
 @Timeout(120)
@@ -46,7 +46,7 @@ class QuotasHoldIT {
     private static final int BYTE_RATE = 200_000;
     private static final int RECORD_BYTES = 5_000;
     private static final double WINDOWS_S = 2;
-    private static final double STRETCH_S = 3;
+    private static final double AT_LEAST_S = 5;
 
     @TempDir
     private static Path logDir;
@@ -145,19 +145,18 @@ class QuotasHoldIT {
     /** @param work does a little of it, and returns the total so far */
     private static void holds(String what, double perSecond, boolean checksTotal, Callable<Long> work) {
         record Seen(double atS, long total) {}
-        var seen = new ArrayList<Seen>();
+        var first = new AtomicReference<Seen>();
         long beganNs = System.nanoTime();
         Wait.until(what + " keeps to its quota", Duration.ofSeconds(60), () -> {
             long total = work.call();
             var now = new Seen((System.nanoTime() - beganNs) / 1e9, total);
             assertTrue(!checksTotal || total <= 1.1 * perSecond * (now.atS + WINDOWS_S), now.toString());
-            var before = seen.stream()
-                    .filter(then -> then.atS >= WINDOWS_S && now.atS - then.atS >= STRETCH_S)
-                    .reduce((earlier, later) -> later);
-            seen.add(now);
-            return before.map(then -> (now.total - then.total) / (now.atS - then.atS) / perSecond)
-                    .filter(share -> Math.abs(share - 1) <= 0.1)
-                    .isPresent();
+            if (now.atS < WINDOWS_S) {
+                return false;
+            }
+            first.compareAndSet(null, now);
+            double seconds = now.atS - first.get().atS;
+            return seconds >= AT_LEAST_S && Math.abs((now.total - first.get().total) / seconds / perSecond - 1) <= 0.1;
         });
     }
 
