@@ -17,8 +17,8 @@ import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.config.SecurityRefusals;
 import io.barnabas.broker.config.SecurityWarnings;
-import io.barnabas.broker.config.UnenforcedSecurity;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
 import io.barnabas.broker.controlplane.publisher.HeapWarnings;
@@ -230,7 +230,7 @@ public final class Broker implements AutoCloseable {
 
     /** @throws ConfigException if the configuration has security settings that Barnabas cannot enforce */
     public static void refuseUnsupported(BrokerConfig config) {
-        UnenforcedSecurity.refusal(config).ifPresent(reason -> {
+        SecurityRefusals.of(config).ifPresent(reason -> {
             throw new ConfigException(reason);
         });
     }

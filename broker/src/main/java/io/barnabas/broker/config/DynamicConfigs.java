@@ -195,8 +195,8 @@ public final class DynamicConfigs {
                     ? current.withDynamic(layers.ofCluster(), proposed)
                     : current.withDynamic(proposed, layers.ofBroker());
             ConfigChecks.checkTogether(next);
-            UnenforcedSecurity.refusal(next)
-                    .filter(reason -> UnenforcedSecurity.refusal(current).isEmpty())
+            SecurityRefusals.of(next)
+                    .filter(reason -> SecurityRefusals.of(current).isEmpty())
                     .ifPresent(reason -> {
                         throw new ConfigException(reason);
                     });

@@ -17,7 +17,6 @@ public final class UnenforcedSecurity {
 
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-    private static final String DEFAULT_ENGINE = "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory";
     private static final String PRINCIPALS = "principal.builder.class";
     /** These authorizers have the rules that Barnabas enforces. */
     private static final Set<String> KAFKA_AUTHORIZERS =
@@ -27,15 +26,6 @@ public final class UnenforcedSecurity {
 
     /** Says why the node must not start; empty if it may. */
     public static Optional<String> refusal(BrokerConfig config) {
-        if (!config.isAllPlaintext() && !config.unresolved().isEmpty()) {
-            // The text of the variable would be a password that anybody can guess.
-            return Optional.of(String.join(" ", config.unresolved()));
-        }
-        var ofTls = classesOfTls(config).toList();
-        if (!ofTls.isEmpty()) {
-            return Optional.of("Barnabas cannot load plugins. Remove " + String.join(" and ", ofTls)
-                    + ", and set a keystore and a truststore in the format JKS, PKCS12 or PEM.");
-        }
         var keys = config.booleanValue(ACCEPTED) ? List.<String>of() : of(config);
         return keys.isEmpty()
                 ? Optional.empty()
@@ -74,19 +64,6 @@ public final class UnenforcedSecurity {
         addIfSet(config, "alter.config.policy.class.name", "configs would be changed without its check", found);
         addIfSet(config, "client.quota.callback.class", "no client would have a quota", found);
         return found;
-    }
-
-    /** The keys that would replace the cryptography of a listener with TLS. */
-    private static Stream<String> classesOfTls(BrokerConfig config) {
-        return config.listeners().stream()
-                .filter(listener -> listener.protocol().usesTls())
-                .map(listener -> config.securityOf(listener.name()))
-                .flatMap(settings -> Stream.of("ssl.engine.factory.class", "security.providers")
-                        .filter(key -> settings.text(key)
-                                .filter(name -> !name.equals(DEFAULT_ENGINE))
-                                .isPresent())
-                        .map(settings::nameOf))
-                .distinct();
     }
 
     private static String authorizer(BrokerConfig config) {

@@ -76,11 +76,11 @@ class ConfigProvidersTest {
         file.put(key, value.replace("DIR", dir.toString()));
         file.put("ssl.key.password", text.replace("DIR", dir.toString()));
         var plain = BrokerConfig.of(file);
-        assertEquals(Optional.empty(), UnenforcedSecurity.refusal(plain));
+        assertEquals(Optional.empty(), SecurityRefusals.of(plain));
         assertTrue(plain.warnings().toString().contains(why), plain.warnings()::toString);
 
         file.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
-        var refusal = UnenforcedSecurity.refusal(BrokerConfig.of(file)).orElseThrow();
+        var refusal = SecurityRefusals.of(BrokerConfig.of(file)).orElseThrow();
         assertTrue(refusal.contains(" in ssl.key.password has no value") && refusal.contains(why), refusal);
     }
 

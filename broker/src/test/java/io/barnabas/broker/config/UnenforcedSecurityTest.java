@@ -92,10 +92,10 @@ class UnenforcedSecurityTest {
     @Test
     void aClassForTlsIsRefusedWhereAListenerWouldUseIt() {
         var key = "ssl.engine.factory.class";
-        assertFalse(UnenforcedSecurity.refusal(with(key, "org.example.Engines")).isPresent());
+        assertFalse(SecurityRefusals.of(with(key, "org.example.Engines")).isPresent());
         var withTls = with(
                 key, "org.example.Engines", "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
-        assertTrue(UnenforcedSecurity.refusal(withTls).orElse("").contains(key));
+        assertTrue(SecurityRefusals.of(withTls).orElse("").contains(key));
     }
 
     @Test
