@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;
 

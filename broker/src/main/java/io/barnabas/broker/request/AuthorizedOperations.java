@@ -1,5 +1,7 @@
 package io.barnabas.broker.request;
 
+import io.barnabas.broker.client.access.Operation;
+
 /** The values of the authorizedOperations fields (KIP-430): one bit for each operation that the client may do. */
 public final class AuthorizedOperations {
     private AuthorizedOperations() {}

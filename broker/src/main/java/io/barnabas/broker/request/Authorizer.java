@@ -1,5 +1,7 @@
 package io.barnabas.broker.request;
 
+import io.barnabas.broker.client.access.Operation;
+
 /**
  * Decides who may do what. Handlers ask through {@link RequestContext#allows}. Any thread; must not block. Produce and
  * Fetch call it for each topic, so it should not allocate memory.

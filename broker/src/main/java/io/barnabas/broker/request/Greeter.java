@@ -1,5 +1,6 @@
 package io.barnabas.broker.request;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;

@@ -3,6 +3,7 @@ package io.barnabas.broker.request;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.quota.HandRunQuotas;
 import io.barnabas.broker.request.Access;
@@ -23,7 +24,6 @@ import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;

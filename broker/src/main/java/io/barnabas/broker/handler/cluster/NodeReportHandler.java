@@ -8,13 +8,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.RebalanceEntry;
 import io.barnabas.broker.groups.RebalanceLog;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;

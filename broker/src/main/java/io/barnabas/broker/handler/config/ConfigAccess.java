@@ -1,6 +1,6 @@
 package io.barnabas.broker.handler.config;
 
-import io.barnabas.broker.request.Operation;
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.metadata.image.ConfigsImage;

@@ -6,13 +6,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.ConfigType;
 import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.broker.config.EffectiveKeys;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.ListValues;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.ConfigDescription;
 import io.barnabas.broker.config.ConfigSource;
 import io.barnabas.broker.config.DescribedConfig;
@@ -16,7 +17,6 @@ import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.TopicNames;

@@ -3,12 +3,12 @@ package io.barnabas.broker.handler.data;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.replication.ReplicationThrottle;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;

@@ -5,13 +5,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.groups.TransactionalCommits;
 import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionCoordinator;

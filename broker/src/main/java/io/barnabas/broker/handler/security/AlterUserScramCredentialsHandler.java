@@ -2,9 +2,9 @@ package io.barnabas.broker.handler.security;
 
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;

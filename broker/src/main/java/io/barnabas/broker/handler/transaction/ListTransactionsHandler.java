@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.TransactionFilter;
 import io.barnabas.broker.coordinator.transaction.TransactionState;
 import io.barnabas.broker.groups.Re2Patterns;
@@ -15,7 +16,6 @@ import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;

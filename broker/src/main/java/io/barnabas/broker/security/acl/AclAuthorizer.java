@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.client.acl.Decision;
 import io.barnabas.broker.client.acl.Rule;
 import io.barnabas.broker.client.acl.Rules;
@@ -12,7 +13,6 @@ import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.request.AclsNotLoaded;
 import io.barnabas.broker.request.Authorizer;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.metadata.image.Acl;

@@ -1,13 +1,13 @@
 package io.barnabas.broker.security.acl;
 
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
 
+import io.barnabas.broker.client.access.Coded;
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.client.acl.Decision;
 import io.barnabas.broker.client.acl.Decision.WithoutAcl;
 import io.barnabas.broker.client.acl.Rule;
 import io.barnabas.broker.logging.Logging;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.telemetry.Telemetry;
@@ -111,17 +111,12 @@ final class AuditLog {
                 case DEFAULT_DENY -> "DefaultDeny";
             };
         }
-        var operation = Stream.of(Operation.values())
-                .filter(known -> known.code() == rule.operation())
-                .map(Operation::name)
-                .findFirst()
-                .orElse("ALL");
         return "MatchingAcl(acl=StandardAcl[resourceType=" + type
                 + ", resourceName=" + printable(rule.resourceName())
                 + ", patternType=" + (rule.isPrefixed() ? "PREFIXED" : "LITERAL")
                 + ", principal=" + printable(rule.principal())
                 + ", host=" + printable(rule.host())
-                + ", operation=" + operation
+                + ", operation=" + Coded.find(Operation.values(), rule.operation())
                 + ", permissionType=" + (rule.allows() ? "ALLOW" : "DENY") + "])";
     }
 

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.request.FailureLog;
-import io.barnabas.broker.request.Operation;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.CapturedLog;
