@@ -143,7 +143,6 @@ public final class FaultMatrix {
     private void startCluster(Setup setup) throws Exception {
         nodes = new Nodes(product, home.resolve("cluster-" + ++startedClusters), setup, security);
         nodes.create(WARM_UP, Workload.PARTITIONS, List.of(1, 2, 3));
-        nodes.awaitFirstTopic();
         var workload = new TransactionalWorkload(nodes.entrance(), WARM_UP, WARM_UP, WARM_UP);
         workload.start();
         Nodes.await(

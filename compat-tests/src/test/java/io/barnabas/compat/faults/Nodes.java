@@ -90,12 +90,17 @@ final class Nodes implements AutoCloseable {
         return new Entrance(nodes.stream().map(Node::address).collect(Collectors.joining(",")), security);
     }
 
-    /** Waits until every node has a first topic, and thereby the users and ACLs that were created before it. */
-    void awaitFirstTopic() throws Exception {
+    /**
+     * Waits until every node has a topic, and thereby the users and ACLs that were created before it. As in Kafka, a
+     * client that may not create topics fails at a broker that does not know its topic yet.
+     */
+    private void awaitEverywhere(String topic) throws Exception {
         for (var node : nodes) {
-            await("the first topic on " + node, Duration.ofSeconds(60), () -> {
+            await(topic + " on " + node, Duration.ofSeconds(60), () -> {
                 try (var probe = Probe.connect(node, Node.PORT).orElse(null)) {
-                    return probe == null || probe.partitions().isEmpty() ? Optional.of("missing") : Optional.empty();
+                    boolean knows = probe != null
+                            && probe.partitions().stream().anyMatch(known -> known.topic().equals(topic));
+                    return knows ? Optional.empty() : Optional.of("missing");
                 }
             });
         }
@@ -122,6 +127,7 @@ final class Nodes implements AutoCloseable {
                 .limit(partitions)
                 .collect(Collectors.toMap(partition -> partition, partition -> replicas));
         admin.createTopics(List.of(new NewTopic(topic, assignment))).all().get(30, TimeUnit.SECONDS);
+        awaitEverywhere(topic);
     }
 
     void delete(Collection<String> topics) throws Exception {
