@@ -181,8 +181,7 @@ final class ConfigChecks {
         var idle = new ArrayList<String>();
         for (var entry : new TreeMap<>(values).entrySet()) {
             var name = entry.getKey();
-            var base = ConfigSynonyms.listenerBase(name);
-            var known = ConfigTable.BROKER.find(base == null ? name : base);
+            var known = ConfigTable.BROKER.find(ConfigSynonyms.withoutPrefix(name));
             if (ConfigProviders.isKeyOfProvider(name)) {
                 continue;
             }

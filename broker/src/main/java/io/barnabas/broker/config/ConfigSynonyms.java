@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 import static java.util.Map.entry;
 
@@ -28,6 +29,9 @@ public final class ConfigSynonyms {
             "sasl.login.class",
             "sasl.server.callback.handler.class",
             "connections.max.reauth.ms");
+
+    private static final Pattern MECHANISM =
+            Pattern.compile("^(plain|scram-sha-256|scram-sha-512|oauthbearer|gssapi)\\.(?=sasl\\.)");
 
     private static final String LISTENER_PREFIX = "listener.name.";
 
@@ -134,6 +138,15 @@ public final class ConfigSynonyms {
             }
         }
         return base;
+    }
+
+    /**
+     * The key that a name sets. As in Kafka, any key of SASL may follow a mechanism, although DescribeConfigs knows this
+     * only of those that {@link #listenerBase} finds, and hides the values of the others.
+     */
+    static String withoutPrefix(String name) {
+        var base = listenerBase(name);
+        return base == null ? name : MECHANISM.matcher(base).replaceFirst("");
     }
 
     /** The broker keys that are the defaults of a topic key, in order of precedence; empty if there are none. */

@@ -7,7 +7,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -64,7 +63,7 @@ public final class SecurityWarnings {
     }
 
     private static boolean isSecret(String key, String value) {
-        var name = Objects.requireNonNullElse(ConfigSynonyms.listenerBase(key), key);
+        var name = ConfigSynonyms.withoutPrefix(key);
         return ConfigTable.BROKER.find(name).filter(ConfigDefinition::sensitive).isPresent()
                 && !name.contains("certificate")
                 && !value.isBlank()

@@ -207,6 +207,21 @@ class BrokerConfigTest {
     }
 
     @Test
+    void aSaslKeyIsKnownWithThePrefixOfAMechanism() {
+        var key = "listener.name.sso.oauthbearer.sasl.oauthbearer.jwks.endpoint.url";
+        assertEquals(with().warnings(), with(key, "file:/keys.json").warnings());
+        var misspelt = with(key.replace("sso.oauthbearer", "sso.oauth"), "file:/keys.json");
+        assertTrue(misspelt.warnings().toString().contains("Unknown configuration"));
+    }
+
+    @Test
+    void aSecretWithThePrefixOfAMechanismIsNotDescribed() {
+        var key = "listener.name.sso.oauthbearer.sasl.oauthbearer.client.credentials.client.secret";
+        var described = new ConfigDescription(with(key, "s3cret")).broker().toString();
+        assertTrue(described.contains(key) && !described.contains("s3cret"));
+    }
+
+    @Test
     void listenersForOtherMachinesAreReported() {
         var controller = ",CONTROLLER://127.0.0.1:9093";
         for (var open : List.of("PLAINTEXT://0.0.0.0:9092", "PLAINTEXT://:9092", "PLAINTEXT://192.0.2.1:9092")) {

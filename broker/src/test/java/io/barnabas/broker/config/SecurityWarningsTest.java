@@ -70,6 +70,7 @@ class SecurityWarningsTest {
     @CsvSource({
         "listener.name.a.ssl.key.password=hidden, rw-r--r--, true",
         "listener.name.a.plain.sasl.jaas.config=Module required user_a=hidden;, rw-r--r--, true",
+        "listener.name.a.oauthbearer.sasl.oauthbearer.client.credentials.client.secret=hidden, rw-r--r--, true",
         "ssl.key.password=hidden, rw-r-----, false",
         "ssl.key.password=${env:PASSWORD}, rw-r--r--, false",
         "sasl.jaas.config=Module required;, rw-r--r--, false",
