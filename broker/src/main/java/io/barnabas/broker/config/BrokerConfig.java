@@ -77,7 +77,9 @@ public final class BrokerConfig {
                     : new ConfigException(String.join(" ", resolved.failures()) + " " + e.getMessage());
         }
         var layers = new ConfigLayers(Map.of(), Map.of(), completed);
-        var config = new BrokerConfig(layers, resolved.failures());
+        var unresolved = new ArrayList<>(resolved.failures());
+        unresolved.addAll(ConfigProviders.secretsWithoutProvider(written));
+        var config = new BrokerConfig(layers, List.copyOf(unresolved));
         ConfigChecks.checkTogether(config);
         return config;
     }

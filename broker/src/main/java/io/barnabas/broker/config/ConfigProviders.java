@@ -61,6 +61,29 @@ public final class ConfigProviders {
         return new Resolved(values, providers.failures.stream().distinct().toList());
     }
 
+    /**
+     * A sentence for each secret with a variable whose provider is not listed, and which therefore keeps its text. The
+     * sentence does not quote the variable, because it may be a part of a real password.
+     */
+    static List<String> secretsWithoutProvider(Map<String, String> written) {
+        var names = items(written.getOrDefault(KEY, ""));
+        return written.keySet().stream()
+                .filter(key -> ConfigTable.BROKER
+                        .find(ConfigSynonyms.withoutPrefix(key))
+                        .filter(ConfigDefinition::sensitive)
+                        .isPresent())
+                .filter(key -> VARIABLE.matcher(written.get(key))
+                        .results()
+                        .anyMatch(variable -> !names.contains(variable.group(1))))
+                .sorted()
+                .map(key -> "The secret " + key + " has a variable whose provider is not in " + KEY + ".")
+                .toList();
+    }
+
+    static boolean hasVariable(String text) {
+        return VARIABLE.matcher(text).find();
+    }
+
     /** Whether a key describes a provider. The table of broker keys cannot list those, because users choose the names. */
     static boolean isKeyOfProvider(String key) {
         return key.startsWith(KEY + ".");

@@ -11,7 +11,7 @@ public final class SecurityRefusals {
 
     /** Says why the node must not run with this configuration; empty if it may. */
     public static Optional<String> of(BrokerConfig config) {
-        if (!config.isAllPlaintext() && !config.unresolved().isEmpty()) {
+        if (!config.unresolved().isEmpty() && mayUseVariableAsSecret(config)) {
             // The text of the variable would be a password that anybody can guess.
             return Optional.of(String.join(" ", config.unresolved()));
         }
@@ -21,6 +21,12 @@ public final class SecurityRefusals {
                     + ", and set a keystore and a truststore in the format JKS, PKCS12 or PEM.");
         }
         return UnenforcedSecurity.refusal(config);
+    }
+
+    /** Without TLS and SASL, the token of /metrics is the only secret that lets anybody in. */
+    private static boolean mayUseVariableAsSecret(BrokerConfig config) {
+        return !config.isAllPlaintext()
+                || config.metricsToken().filter(ConfigProviders::hasVariable).isPresent();
     }
 
     /** The keys that would replace the cryptography of a listener with TLS. */

@@ -84,6 +84,42 @@ class ConfigProvidersTest {
         assertTrue(refusal.contains(" in ssl.key.password has no value") && refusal.contains(why), refusal);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "listener.name.plaintext.plain.sasl.jaas.config, Module required user_admin=\"${vault:hidden}\";",
+        "listener.name.plaintext.oauthbearer.sasl.oauthbearer.client.credentials.client.secret, ${vault:hidden}",
+        "delegation.token.secret.key, ${vault:/hidden:key}",
+    })
+    void aSecretWithoutItsProviderStopsASecuredNodeAndWarnsOnAnother(String key, String text) {
+        file.put(key, text);
+        for (int run = 0; run < 2; run++) {
+            file.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+            var plain = BrokerConfig.of(file);
+            assertEquals(Optional.empty(), SecurityRefusals.of(plain));
+            assertTrue(plain.warnings().toString().contains(key + " has a variable"), plain.warnings()::toString);
+
+            file.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT");
+            var refusal = SecurityRefusals.of(BrokerConfig.of(file)).orElseThrow();
+            assertTrue(refusal.contains(key) && !refusal.contains("hidden"), refusal);
+            file.remove("config.providers");
+        }
+    }
+
+    @Test
+    void textThatOnlyLooksLikeAVariableIsAllowedInOtherKeysAndFromAProvider() {
+        file.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT");
+        file.put("broker.rack", "${vault:a}");
+        file.put("admin.metrics.token", "${file:" + dir + "/secrets.properties:nested}");
+        assertEquals(Optional.empty(), SecurityRefusals.of(BrokerConfig.of(file)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"${file:DIR/secrets.properties:absent}", "${vault:token}"})
+    void aMetricsTokenWithoutValueStopsEveryNode(String text) {
+        file.put("admin.metrics.token", text.replace("DIR", dir.toString()));
+        assertTrue(SecurityRefusals.of(BrokerConfig.of(file)).orElse("").contains("admin.metrics.token"));
+    }
+
     @Test
     void dynamicConfigsAreNotResolved() {
         var variable = "${dir:" + dir + ":b}";
