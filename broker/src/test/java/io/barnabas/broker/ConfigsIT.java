@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
+import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.ErrorCode;
@@ -81,6 +82,15 @@ class ConfigsIT {
                 own.synonyms().stream().map(ConfigEntry.ConfigSynonym::name).toList());
         var inherited = entry(topic, "retention.ms");
         assertEquals("360000000", inherited.value());
+    }
+
+    @Test
+    void aListenersKeyWarnsOnlyIfItHasNoEffect() throws Exception {
+        var prefix = "listener.name.plaintext.";
+        assertEquals(List.of(), warningsOf(prefix + "ssl.keystore.location", "keys.p12"));
+        assertEquals(List.of(), warningsOf(prefix + "max.connections", "1000"));
+        assertEquals(List.of(), warningsOf(prefix + "max.connection.creation.rate", "1000"));
+        assertEquals(1, warningsOf(prefix + "log.retention.ms", "1000").size());
     }
 
     @Test
@@ -295,6 +305,15 @@ class ConfigsIT {
                 assertEquals(ErrorCode.INVALID_REQUEST.code(), results.get(1).errorCode());
                 assertTrue(results.get(1).errorMessage().contains("Unexpected broker id"));
             }
+        }
+    }
+
+    /** Sets a config of the broker and deletes it again. */
+    private static List<String> warningsOf(String name, String value) throws Exception {
+        try (var log = CapturedLog.of("io.barnabas.broker.handler.config.ConfigChanges")) {
+            alter(BROKER, name, OpType.SET, value);
+            alter(BROKER, name, OpType.DELETE, null);
+            return log.lines(name);
         }
     }
 

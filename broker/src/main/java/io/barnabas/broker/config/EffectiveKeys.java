@@ -290,11 +290,20 @@ public final class EffectiveKeys {
             "producer.id.expiration.ms",
             "transaction.partition.verification.enable");
 
+    /** Besides those of TLS, these keys can be changed for one listener. */
+    private static final Set<String> LIMITS_OF_LISTENER = Set.of("max.connection.creation.rate", "max.connections");
+
     private EffectiveKeys() {}
 
     /** Whether this broker key has any effect, in the file or at run time. */
     public static boolean isEffective(String name) {
         return BROKER.contains(name) || RUN_TIME_ONLY.contains(name);
+    }
+
+    /** Whether a dynamic config of this name, which may have the prefix of a listener, has any effect. */
+    public static boolean isEffectiveAtRunTime(String name) {
+        var key = ConfigSynonyms.withoutPrefix(name);
+        return isEffective(key) && (key.equals(name) || key.startsWith("ssl.") || LIMITS_OF_LISTENER.contains(key));
     }
 
     /** The configs of a topic that have no effect although they differ from the default, in alphabetical order. */
