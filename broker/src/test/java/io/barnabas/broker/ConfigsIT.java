@@ -94,6 +94,19 @@ class ConfigsIT {
     }
 
     @Test
+    void aKeyThatCountsOnlyInTheFileWarns() throws Exception {
+        for (var name : List.of(
+                "config.providers",
+                "sasl.enabled.mechanisms",
+                "listener.name.plaintext.sasl.enabled.mechanisms",
+                "listener.name.plaintext.plain.sasl.jaas.config",
+                "listener.name.plaintext.gssapi.sasl.kerberos.service.name")) {
+            var warnings = warningsOf(name, "a");
+            assertTrue(warnings.size() == 1 && warnings.get(0).contains("from the file"), name + warnings);
+        }
+    }
+
+    @Test
     void aChangedTopicConfigReachesTheLog() throws Exception {
         var topic = create("shrinking", Map.of());
         assertNull(failureOf(5_000, "shrinking"));

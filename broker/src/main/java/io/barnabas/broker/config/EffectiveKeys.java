@@ -303,7 +303,15 @@ public final class EffectiveKeys {
     /** Whether a dynamic config of this name, which may have the prefix of a listener, has any effect. */
     public static boolean isEffectiveAtRunTime(String name) {
         var key = ConfigSynonyms.withoutPrefix(name);
-        return isEffective(key) && (key.equals(name) || key.startsWith("ssl.") || LIMITS_OF_LISTENER.contains(key));
+        return isEffective(key)
+                && !isIgnoredAtRunTime(key)
+                && (key.equals(name) || key.startsWith("ssl.") || LIMITS_OF_LISTENER.contains(key));
+    }
+
+    /** Whether only the file counts for this key, although a dynamic config is accepted, as in Kafka. */
+    public static boolean isIgnoredAtRunTime(String name) {
+        var key = ConfigSynonyms.withoutPrefix(name);
+        return isEffective(key) && (key.startsWith("sasl.") || key.equals("config.providers"));
     }
 
     /** The configs of a topic that have no effect although they differ from the default, in alphabetical order. */

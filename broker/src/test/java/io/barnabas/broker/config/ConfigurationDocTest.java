@@ -119,8 +119,7 @@ class ConfigurationDocTest {
     }
 
     private static String mode(ConfigDefinition key) {
-        // These two kinds are accepted at run time, as in Kafka, but only the file counts.
-        return EffectiveKeys.needsRestart(key.name()) || key.name().matches("sasl\\..*|config\\.providers")
+        return EffectiveKeys.needsRestart(key.name()) || EffectiveKeys.isIgnoredAtRunTime(key.name())
                 ? "no"
                 : switch (key.updateMode()) {
                     case READ_ONLY -> "no";

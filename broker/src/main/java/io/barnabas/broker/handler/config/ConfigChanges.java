@@ -178,7 +178,12 @@ final class ConfigChanges {
     private static void warnOfIdleKeys(ConfigChange change) {
         for (var item : change.items()) {
             if (item.operation() != ConfigChange.DELETE && !EffectiveKeys.isEffectiveAtRunTime(item.name())) {
-                LOG.warn("The configuration {} was set at run time but has no effect in this version.", item.name());
+                LOG.warn(
+                        "The configuration {} was set at run time but has no effect{}.",
+                        item.name(),
+                        EffectiveKeys.isIgnoredAtRunTime(item.name())
+                                ? ", because it is read from the file only. Change it there and restart the node"
+                                : " in this version");
             }
         }
     }
