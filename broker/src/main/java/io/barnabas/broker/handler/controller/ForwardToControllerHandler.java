@@ -104,7 +104,16 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
             RequestContext context, ForwardToControllerRequest request, ErrorCode error) {
         return new ForwardToControllerResponse()
                 .errorCode(error.code())
-                .errorMessage(error.message())
+                .errorMessage(messageOf(error))
                 .response(null);
+    }
+
+    /** A broker takes the stock messages of these two errors for the sign of a controller of an earlier release. */
+    private static String messageOf(ErrorCode error) {
+        return switch (error) {
+            case UNKNOWN_SERVER_ERROR -> "The active controller has failed to serve this request. Its log says why.";
+            case PRINCIPAL_DESERIALIZATION_FAILURE -> "The active controller cannot read the client's principal.";
+            default -> error.message();
+        };
     }
 }
