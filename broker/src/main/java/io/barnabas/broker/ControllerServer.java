@@ -168,6 +168,7 @@ final class ControllerServer implements ControlPlane {
         channel = transport == null ? local : active;
         network.serve(handlers, new FailureLog(), telemetry);
         node.start();
+        security.started();
         if (first != null) {
             var log = node.quorum().describe();
             first.start(log.lastIndex() > 0 || log.committedIndex() > 0, this::workWithoutVote);

@@ -92,6 +92,11 @@ final class NodeSecurity implements AutoCloseable {
         }
     }
 
+    /** The controller has replayed its own metadata log. */
+    void started() {
+        users.started();
+    }
+
     /** The node has the metadata that was committed when it started. */
     void loaded() {
         users.loaded();

@@ -29,7 +29,8 @@ public final class QuorumUsers {
     private ScramImage stored;
 
     private MetadataChange newest;
-    private boolean isLoaded;
+    /** Whether the metadata may still have former passwords, so that its changes wait in {@link #newest}. */
+    private boolean isBehind;
 
     /**
      * Passes on the users of the file.
@@ -40,6 +41,7 @@ public final class QuorumUsers {
     public QuorumUsers(BrokerConfig config, Consumer<MetadataChange> logins) {
         this.config = config;
         this.logins = logins;
+        isBehind = config.isController();
         if (config.isController() && !config.isSingleVoter()) {
             var change = MetadataChange.of(MetadataImage.EMPTY, read(config), 0);
             stored = change.after().scram();
@@ -80,19 +82,29 @@ public final class QuorumUsers {
     }
 
     public synchronized void apply(MetadataChange change) {
-        if (stored == null) {
-            logins.accept(change);
-        } else if (isLoaded) {
-            logins.accept(change);
-            store(change.after().scram());
-        } else {
+        if (isBehind) {
             newest = change;
+            return;
+        }
+        logins.accept(change);
+        if (stored != null) {
+            store(change.after().scram());
+        }
+    }
+
+    /**
+     * The controller has replayed its own log. One without the file cannot wait until it is {@link #loaded}: it may have
+     * got more voters, and then needs their logins in order to load.
+     */
+    public synchronized void started() {
+        if (stored == null) {
+            loaded();
         }
     }
 
     /** The node has the metadata that was committed when it started. */
     public synchronized void loaded() {
-        isLoaded = true;
+        isBehind = false;
         if (newest != null) {
             apply(newest);
             newest = null;

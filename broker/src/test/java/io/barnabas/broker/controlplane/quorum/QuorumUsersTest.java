@@ -1,0 +1,57 @@
+package io.barnabas.broker.controlplane.quorum;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.testing.ScramLogin;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.metadata.UserScramCredentialRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class QuorumUsersTest {
+    private final List<MetadataChange> passedOn = new ArrayList<>();
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void aSingleVoterTakesNoFormerPasswordWhileItReplaysItsLog() {
+        var users = start("1@localhost:9093");
+        var former = MetadataChange.of(MetadataImage.EMPTY, List.of(password("former")), 1);
+        var current = MetadataChange.of(former.after(), List.of(password("current")), 2);
+        users.apply(former);
+        users.apply(current);
+        assertEquals(List.of(), passedOn);
+
+        // It may have got more voters, and then needs their logins in order to load.
+        users.started();
+        assertEquals(List.of(current), passedOn);
+        var next = MetadataChange.of(current.after(), List.of(password("next")), 3);
+        users.apply(next);
+        users.loaded();
+        assertEquals(List.of(current, next), passedOn);
+    }
+
+    private QuorumUsers start(String voters) {
+        var config = BrokerConfig.of(Map.of(
+                "process.roles", "controller",
+                "node.id", "1",
+                "log.dirs", dir.toString(),
+                "controller.quorum.voters", voters,
+                "controller.listener.names", "CONTROLLER",
+                "listeners", "CONTROLLER://localhost:9093"));
+        return new QuorumUsers(config, passedOn::add);
+    }
+
+    private static UserScramCredentialRecord password(String text) {
+        return new ScramLogin(Scram.SHA_256, "alice", text).record(new byte[1], Scram.MIN_ITERATIONS);
+    }
+}
