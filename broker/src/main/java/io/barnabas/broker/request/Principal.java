@@ -25,6 +25,11 @@ public record Principal(String text, Proof proof) {
 
     /** The name without its type. Quotas use it. */
     public String name() {
+        return nameOf(text);
+    }
+
+    /** The name in a text such as {@code User:alice}. */
+    public static String nameOf(String text) {
         return text.substring(text.indexOf(':') + 1);
     }
 

@@ -47,9 +47,14 @@ public final class InitialUsers {
         new RealDisk().forceDirectory(file.getParent());
     }
 
-    /** The users; none if the node was formatted without any. */
+    /** The users of the file, or those of a new node that Kafka's tool has formatted; none if there are neither. */
     static List<UserScramCredentialRecord> read(BrokerConfig config) throws IOException {
-        var file = file(config);
+        var users = read(file(config));
+        var folders = new MetadataFolders(config.metadataLogDir());
+        return users.isEmpty() && !folders.isOursInUse() ? new KafkaSecrets(folders).initialUsers() : users;
+    }
+
+    private static List<UserScramCredentialRecord> read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return List.of();
         }

@@ -52,10 +52,6 @@ public final class QuorumUsers {
     private static List<UserScramCredentialRecord> read(BrokerConfig config) {
         try {
             var users = InitialUsers.read(config);
-            var folders = new MetadataFolders(config.metadataLogDir());
-            if (users.isEmpty() && !folders.isOursInUse()) {
-                users = new KafkaSecrets(folders).initialUsers();
-            }
             // A controller that joins a cluster fetches the metadata itself, as brokers do.
             if (!config.quorumVoters().isEmpty() || !InitialVoters.isNone(config)) {
                 requireUser(config, users);

@@ -14,12 +14,10 @@ final class VoterSecurity {
     /** Returns the node. */
     static MetadataNode prepare(MetadataNode node, BrokerConfig config) throws IOException {
         var folders = new MetadataFolders(config.metadataLogDir());
-        var ofKafka = new KafkaSecrets(folders);
-        ofKafka.restrict();
+        new KafkaSecrets(folders).restrict();
         var users = InitialUsers.read(config);
-        if (users.isEmpty() && !folders.isOursInUse()) {
-            users = ofKafka.initialUsers();
-            // The quorum may form only after a restart, when our folder is in use.
+        if (!folders.isOursInUse()) {
+            // The quorum may form only after a restart, when our folder is in use and Kafka's files no longer count.
             InitialUsers.write(config, users);
         }
         node.controller().beginWith(users);

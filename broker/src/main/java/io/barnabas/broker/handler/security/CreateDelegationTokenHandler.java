@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
@@ -76,7 +77,7 @@ final class CreateDelegationTokenHandler
     private static CreateDelegationTokenResponse withPrincipals(
             CreateDelegationTokenResponse response, RequestContext context, CreateDelegationTokenRequest request) {
         var owner = owner(context, request);
-        response.principalType(TokenRequests.type(owner)).principalName(TokenRequests.name(owner));
+        response.principalType(TokenRequests.type(owner)).principalName(Principal.nameOf(owner));
         if (context.apiVersion() >= FIRST_VERSION_WITH_REQUESTER) {
             response.tokenRequesterPrincipalType(
                             TokenRequests.type(context.principal().text()))

@@ -12,6 +12,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.security.token.TokenSecret;
@@ -90,20 +91,20 @@ final class DescribeDelegationTokenHandler implements Handler<DescribeDelegation
                 .tokenId(token.tokenId())
                 .hmac(secret.hmac(token.tokenId()))
                 .principalType(TokenRequests.type(token.owner()))
-                .principalName(TokenRequests.name(token.owner()))
+                .principalName(Principal.nameOf(token.owner()))
                 .issueTimestamp(token.issueTimestamp())
                 .expiryTimestamp(token.expirationTimestamp())
                 .maxTimestamp(token.maxTimestamp())
                 .renewers(token.renewers().stream()
                         .map(renewer -> new DescribedDelegationTokenRenewer()
                                 .principalType(TokenRequests.type(renewer))
-                                .principalName(TokenRequests.name(renewer)))
+                                .principalName(Principal.nameOf(renewer)))
                         .toList());
         return version < FIRST_VERSION_WITH_REQUESTER
                 ? described
                 : described
                         .tokenRequesterPrincipalType(TokenRequests.type(token.requester()))
-                        .tokenRequesterPrincipalName(TokenRequests.name(token.requester()));
+                        .tokenRequesterPrincipalName(Principal.nameOf(token.requester()));
     }
 
     @Override

@@ -45,7 +45,7 @@ final class LocalChanges {
         this.controller = controller;
         enforcesAcls = config.enforcesAcls();
         var secret = TokenSecret.of(config);
-        tokens = secret == null ? null : TokenIssuer.of(config, secret, clock);
+        tokens = secret == null ? null : new TokenIssuer(config, secret, clock);
     }
 
     private SecurityChanges by(RequestContext context) {

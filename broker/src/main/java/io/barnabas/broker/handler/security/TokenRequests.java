@@ -22,8 +22,4 @@ final class TokenRequests {
     static String type(String principal) {
         return principal.substring(0, Math.max(0, principal.indexOf(':')));
     }
-
-    static String name(String principal) {
-        return principal.substring(principal.indexOf(':') + 1);
-    }
 }

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.client.security.Kerberos;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Greeter;
 import io.barnabas.broker.request.Handler;
@@ -155,7 +156,7 @@ public final class Login implements AutoCloseable {
         if (step instanceof Success success) {
             // After the last message of GSSAPI, a client without SaslAuthenticate expects no frame, not even an empty
             // one.
-            var last = mechanism.equals(Mechanisms.GSSAPI) && !success.bytes().hasRemaining() ? null : success.bytes();
+            var last = mechanism.equals(Kerberos.MECHANISM) && !success.bytes().hasRemaining() ? null : success.bytes();
             return new Reply.Accepted(last, session(success.principal(), lifetimeMs(success)));
         }
         return new Reply.Refused(null, reason((Refusal) step));

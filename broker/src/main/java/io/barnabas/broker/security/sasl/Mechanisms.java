@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.Kerberos;
 import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
@@ -27,7 +28,6 @@ import io.barnabas.storage.runtime.Clock;
 /** Creates the SASL mechanisms that the configuration of a listener asks for, and closes them. */
 final class Mechanisms implements AutoCloseable {
     static final String PLAIN = "PLAIN";
-    static final String GSSAPI = "GSSAPI";
 
     private static final String ENABLED = "sasl.enabled.mechanisms";
     private static final String JAAS = "sasl.jaas.config";
@@ -65,7 +65,7 @@ final class Mechanisms implements AutoCloseable {
      */
     Map<String, Offer> of(Listener listener) {
         var settings = config.securityOf(listener.name());
-        var names = settings.list(ENABLED, settings.has(ENABLED) ? new String[0] : new String[] {GSSAPI});
+        var names = settings.list(ENABLED, settings.has(ENABLED) ? new String[0] : new String[] {Kerberos.MECHANISM});
         if (names.isEmpty()) {
             throw new SettingsException(
                     settings.nameOf(ENABLED) + " names no mechanism for the listener " + listener.name() + ".");
@@ -88,7 +88,7 @@ final class Mechanisms implements AutoCloseable {
             case PLAIN -> plain(listener, settings);
             case "SCRAM-SHA-256", "SCRAM-SHA-512" -> scram(listener, settings, name);
             case "OAUTHBEARER" -> OAuthServer.of(settings, listener, clock);
-            case GSSAPI -> KerberosServer.of(settings, listener);
+            case Kerberos.MECHANISM -> KerberosServer.of(settings, listener);
             default ->
                 throw new SettingsException(settings.nameOf(ENABLED) + " names " + name
                         + ", which is no SASL mechanism of Barnabas. Use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER"
@@ -131,7 +131,7 @@ final class Mechanisms implements AutoCloseable {
                         + listener.name() + ". As in Kafka, the key for that is " + settings.specificNameOf(key) + ".");
             }
         }
-        if (!listener.protocol().usesTls() && !name.equals(GSSAPI)) {
+        if (!listener.protocol().usesTls() && !name.equals(Kerberos.MECHANISM)) {
             warnings.accept("The listener " + listener.name() + " has " + name + " without TLS. Whoever can read its"
                     + " traffic can " + (name.startsWith("SCRAM") ? "guess passwords offline" : "log in as its clients")
                     + ". Use SASL_SSL.");

@@ -19,14 +19,10 @@ public final class TokenIssuer implements TokenRules {
     /** The HMACs by token id. Without them, each renewal would derive those of all tokens. */
     private final Map<String, byte[]> hmacs = new HashMap<>();
 
-    private TokenIssuer(BrokerConfig config, TokenSecret secret, Clock clock) {
+    public TokenIssuer(BrokerConfig config, TokenSecret secret, Clock clock) {
         this.config = config;
         this.secret = secret;
         this.clock = clock;
-    }
-
-    public static TokenRules of(BrokerConfig config, TokenSecret secret, Clock clock) {
-        return new TokenIssuer(config, secret, clock);
     }
 
     @Override

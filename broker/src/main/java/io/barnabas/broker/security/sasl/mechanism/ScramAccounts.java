@@ -83,7 +83,7 @@ final class ScramAccounts {
             return Account.closed(decoy, description + " has expired");
         }
         // As in Kafka, the holder is a User, whatever type the owner has.
-        var holder = Principal.user(new Principal(token.owner(), Proof.NONE).name(), Proof.DELEGATION_TOKEN);
+        var holder = Principal.user(Principal.nameOf(token.owner()), Proof.DELEGATION_TOKEN);
         return new Account(keysOfToken(id, salt), holder, token.expirationTimestamp(), description);
     }
 
