@@ -1,16 +1,20 @@
 package io.barnabas.broker.controlplane.quorum;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.ScramImage;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
+import io.barnabas.protocol.wire.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +31,8 @@ public final class QuorumUsers {
     private final Consumer<MetadataChange> logins;
     /** The content of the file; null on a node that needs no other controller's login to load the metadata. */
     private ScramImage stored;
+
+    private String storedEra;
 
     private MetadataChange newest;
     /** Whether the metadata may still have former passwords, so that its changes wait in {@link #newest}. */
@@ -45,18 +51,19 @@ public final class QuorumUsers {
         if (config.isController() && !config.isSingleVoter()) {
             var change = MetadataChange.of(MetadataImage.EMPTY, read(config), 0);
             stored = change.after().scram();
+            storedEra = change.after().history().oldestEra();
             logins.accept(change);
         }
     }
 
-    private static List<UserScramCredentialRecord> read(BrokerConfig config) {
+    private static List<? extends ApiMessage> read(BrokerConfig config) {
         try {
-            var users = InitialUsers.read(config);
+            var records = InitialUsers.read(config);
             // A controller that joins a cluster fetches the metadata itself, as brokers do.
             if (!config.quorumVoters().isEmpty() || !InitialVoters.isNone(config)) {
-                requireUser(config, users);
+                requireUser(config, InitialUsers.users(records));
             }
-            return users;
+            return records;
         } catch (IOException e) {
             throw new SettingsException("The users of this controller cannot be read: " + e.getMessage(), e);
         }
@@ -84,7 +91,7 @@ public final class QuorumUsers {
         }
         logins.accept(change);
         if (stored != null) {
-            store(change.after().scram());
+            store(change.after().scram(), change.after().history().oldestEra());
         }
     }
 
@@ -108,18 +115,20 @@ public final class QuorumUsers {
     }
 
     @SuppressWarnings("ReferenceEquality") // An image keeps the same object until it changes.
-    private void store(ScramImage users) {
-        var before = stored;
+    private void store(ScramImage users, String era) {
+        boolean isSame = (users == stored || users.equals(stored)) && era.equals(storedEra);
         stored = users;
-        if (users == before || users.equals(before)) {
+        storedEra = era;
+        if (isSame) {
             return;
         }
+        var records = new ArrayList<ApiMessage>();
+        users.users().forEach(user -> records.addAll(users.credentials(user)));
+        if (!era.equals(History.FIRST_ERA)) {
+            records.addAll(MetadataImage.EMPTY.history().begin(Uuid.parse(era)));
+        }
         try {
-            InitialUsers.write(
-                    config,
-                    users.users().stream()
-                            .flatMap(user -> users.credentials(user).stream())
-                            .toList());
+            InitialUsers.write(config, records);
         } catch (IOException e) {
             LOG.warn("After its next start, this controller will know the former users until it has the metadata", e);
         }

@@ -15,7 +15,7 @@ final class VoterSecurity {
     static MetadataNode prepare(MetadataNode node, BrokerConfig config) throws IOException {
         var folders = new MetadataFolders(config.metadataLogDir());
         new KafkaSecrets(folders).restrict();
-        var users = InitialUsers.read(config);
+        var users = InitialUsers.users(InitialUsers.read(config));
         if (!folders.isOursInUse()) {
             // The quorum may form only after a restart, when our folder is in use and Kafka's files no longer count.
             InitialUsers.write(config, users);

@@ -10,6 +10,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.testing.ScramLogin;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,22 @@ class QuorumUsersTest {
         users.apply(next);
         users.loaded();
         assertEquals(List.of(current, next), passedOn);
+    }
+
+    @Test
+    void theKeyOfTheSaltsOfUnknownNamesOutlastsARestart() {
+        var voters = "1@localhost:9093,2@localhost:9094";
+        var users = start(voters);
+        users.loaded();
+        var first = MetadataChange.of(MetadataImage.EMPTY, List.of(password("pencil")), 1);
+        var second = MetadataChange.of(first.after(), first.after().history().begin(new Uuid(1, 2)), 2);
+        users.apply(first);
+        users.apply(second);
+
+        start(voters);
+        var ofFile = passedOn.get(passedOn.size() - 1).after();
+        assertEquals(second.after().scram(), ofFile.scram());
+        assertEquals(second.after().history().oldestEra(), ofFile.history().oldestEra());
     }
 
     private QuorumUsers start(String voters) {

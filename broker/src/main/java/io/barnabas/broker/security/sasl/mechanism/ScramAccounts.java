@@ -11,7 +11,9 @@ import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.Principal.Proof;
 import io.barnabas.broker.security.token.TokenSecret;
+import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -26,6 +28,12 @@ final class ScramAccounts {
     private static final int TEXT_SALT_BITS = 130;
 
     private static final int MAX_USERS_FOR_MODEL = 16;
+
+    /**
+     * Stands in for the id of an era until the cluster has one. A user's keys must not: the salts would then let anybody
+     * guess that user's password offline.
+     */
+    private static final String SECRET_OF_PROCESS = Uuid.random().toString();
 
     private final Scram scram;
     private final TokenSecret tokenSecret;
@@ -117,7 +125,8 @@ final class ScramAccounts {
     }
 
     private byte[] seed(MetadataImage image, String name) {
-        var secret = image.history().oldestEra();
+        var era = image.history().oldestEra();
+        var secret = era.equals(History.FIRST_ERA) ? SECRET_OF_PROCESS : era;
         return Scram.SHA_512.hmac(secret.getBytes(UTF_8), (scram.mechanism() + name).getBytes(UTF_8));
     }
 

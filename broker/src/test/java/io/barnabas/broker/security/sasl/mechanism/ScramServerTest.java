@@ -1,5 +1,6 @@
 package io.barnabas.broker.security.sasl.mechanism;
 
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.function.UnaryOperator;
 
@@ -12,6 +13,7 @@ import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Step;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Success;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.broker.testing.ScramLogin;
+import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.DelegationTokenRecord;
@@ -100,6 +102,15 @@ class ScramServerTest {
         assertNotEquals(offer, inCluster);
         image = image.applyAll(image.history().begin(new Uuid(3, 4))).at(2);
         assertEquals(inCluster, offer(unknown), "an election changes nothing");
+    }
+
+    @Test
+    void theSaltOfAnUnknownNameIsSecretBeforeThereIsAHistory() {
+        var seed = Scram.SHA_512.hmac(
+                History.FIRST_ERA.getBytes(UTF_8), (SCRAM.mechanism() + "user:nobody").getBytes(UTF_8));
+        assertNotEquals(
+                "s=" + Base64.getEncoder().encodeToString(Arrays.copyOf(seed, 6)) + ",i=4100",
+                offer(new ScramLogin(SCRAM, "nobody", "x")));
     }
 
     @ParameterizedTest
