@@ -47,7 +47,7 @@ record ConnectionPipeline(
     void addTo(Channel channel, Connection connection) {
         var closings = limits.closings();
         var secured = guards.logins().ofListener(connection.listenerName());
-        var loginThread = secured == null ? requestThreads : logins.of(channel);
+        var loginThread = secured == null ? requestThreads : logins.of(channel, connection);
         var responses = new ResponseSequencer(failures, counts, requestThreads, limits, guards.quotas(), channel);
         var gate = secured == null || !secured.protocol().usesSasl()
                 ? null

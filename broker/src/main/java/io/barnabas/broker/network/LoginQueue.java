@@ -1,18 +1,26 @@
 package io.barnabas.broker.network;
 
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
+import io.barnabas.broker.request.Connection;
 import io.netty.channel.Channel;
 
 /**
- * Runs the steps of TLS handshakes and logins on the request threads, one at a time. However many connections log in,
- * they take one thread, and a request waits for at most one step. Any thread.
+ * Runs the steps of TLS handshakes and logins, one at a time. Connections that have logged in before come first. Of the
+ * strangers, the listeners take turns, and within a listener the addresses, so that a flood delays only its own
+ * address. Any thread.
  */
 final class LoginQueue {
     private final Executor threads;
-    private final Set<Turn> waiting = new LinkedHashSet<>();
+    private final Set<Turn> ofKnown = new LinkedHashSet<>();
+    /** By listener and network. Whose turn is next comes first, and nothing in here is empty. */
+    private final Map<String, Map<ByteBuffer, Set<Turn>>> ofStrangers = new LinkedHashMap<>();
+
     private boolean running;
 
     LoginQueue(Executor threads) {
@@ -21,11 +29,12 @@ final class LoginQueue {
 
     /** Takes the steps of one connection. They are dropped when it closes, so the queue is as bounded as connections. */
     @SuppressWarnings("FutureReturnValueIgnored") // It is the same future.
-    Executor of(Channel channel) {
-        var own = new LinkedHashSet<Turn>(2);
-        channel.closeFuture().addListener(closed -> drop(own));
+    Executor of(Channel channel, Connection connection) {
+        var source = new Source(connection.listenerName(), Strangers.networkOf(connection.clientAddress()));
+        channel.closeFuture().addListener(closed -> drop(source));
         return step -> {
-            if (add(new Turn(step, own), channel)) {
+            boolean isStranger = channel.pipeline().get(Stranger.class) != null;
+            if (add(new Turn(step, source, isStranger), channel)) {
                 threads.execute(this::runNext);
             }
         };
@@ -36,16 +45,37 @@ final class LoginQueue {
         if (!channel.isOpen()) {
             return false;
         }
-        waiting.add(turn);
-        turn.ofConnection.add(turn);
+        var line = turn.isOfStranger
+                ? ofStrangers
+                        .computeIfAbsent(turn.source.listener, listener -> new LinkedHashMap<>())
+                        .computeIfAbsent(turn.source.network, network -> new LinkedHashSet<>(2))
+                : ofKnown;
+        line.add(turn);
+        turn.source.waiting.add(turn);
         boolean wasRunning = running;
         running = true;
         return !wasRunning;
     }
 
-    private synchronized void drop(Set<Turn> ofConnection) {
-        ofConnection.forEach(waiting::remove);
-        ofConnection.clear();
+    private synchronized void drop(Source source) {
+        source.waiting.forEach(this::remove);
+        source.waiting.clear();
+    }
+
+    private void remove(Turn turn) {
+        if (!turn.isOfStranger) {
+            ofKnown.remove(turn);
+            return;
+        }
+        var networks = ofStrangers.get(turn.source.listener);
+        var line = networks.get(turn.source.network);
+        line.remove(turn);
+        if (line.isEmpty()) {
+            networks.remove(turn.source.network);
+        }
+        if (networks.isEmpty()) {
+            ofStrangers.remove(turn.source.listener);
+        }
     }
 
     private void runNext() {
@@ -66,25 +96,48 @@ final class LoginQueue {
         if (!goesOn()) {
             return null;
         }
-        var turn = waiting.iterator().next();
-        waiting.remove(turn);
-        turn.ofConnection.remove(turn);
+        var line = ofKnown.isEmpty() ? rotate(rotate(ofStrangers)) : ofKnown;
+        var turn = line.iterator().next();
+        remove(turn);
+        turn.source.waiting.remove(turn);
         return turn.step;
     }
 
+    /** Moves the first entry to the end, and returns its value. */
+    private static <K, V> V rotate(Map<K, V> inOrder) {
+        var key = inOrder.keySet().iterator().next();
+        var value = inOrder.remove(key);
+        inOrder.put(key, value);
+        return value;
+    }
+
     private synchronized boolean goesOn() {
-        running = !waiting.isEmpty();
+        running = !ofKnown.isEmpty() || !ofStrangers.isEmpty();
         return running;
+    }
+
+    /** One connection. */
+    private static final class Source {
+        final String listener;
+        final ByteBuffer network;
+        final Set<Turn> waiting = new LinkedHashSet<>(2);
+
+        Source(String listener, ByteBuffer network) {
+            this.listener = listener;
+            this.network = network;
+        }
     }
 
     /** No record, because two turns of the same step are different. */
     private static final class Turn {
         final Runnable step;
-        final Set<Turn> ofConnection;
+        final Source source;
+        final boolean isOfStranger;
 
-        Turn(Runnable step, Set<Turn> ofConnection) {
+        Turn(Runnable step, Source source, boolean isOfStranger) {
             this.step = step;
-            this.ofConnection = ofConnection;
+            this.source = source;
+            this.isOfStranger = isOfStranger;
         }
     }
 }

@@ -91,7 +91,8 @@ final class Strangers {
         return all.size() < heldDescriptors + WITHOUT_DESCRIPTOR;
     }
 
-    private static ByteBuffer networkOf(InetAddress address) {
+    /** Equal for the addresses that count as one. */
+    static ByteBuffer networkOf(InetAddress address) {
         var bytes = address.getAddress();
         return ByteBuffer.wrap(bytes, 0, address instanceof Inet6Address ? IPV6_NETWORK_BYTES : bytes.length);
     }

@@ -153,7 +153,11 @@ public final class GuardedListener implements AutoCloseable {
     }
 
     Client connect(InetAddress from) {
-        var client = new Client(from);
+        return connect(NAME, from);
+    }
+
+    Client connect(String listenerName, InetAddress from) {
+        var client = new Client(listenerName, from);
         clients.add(client);
         return client;
     }
@@ -222,13 +226,13 @@ public final class GuardedListener implements AutoCloseable {
         private final ByteArrayOutputStream received = new ByteArrayOutputStream();
         private int readBytes;
 
-        private Client(InetAddress from) {
+        private Client(String listenerName, InetAddress from) {
             channel.config().setAllocator(buffers);
             channel.freezeTime();
             pipeline.addTo(
                     channel,
                     new Connection(
-                            1, NAME, from, Runnable::run, pipeline.registry().authorizer()));
+                            1, listenerName, from, Runnable::run, pipeline.registry().authorizer()));
             channel.pipeline().fireChannelActive();
         }
 
@@ -236,6 +240,13 @@ public final class GuardedListener implements AutoCloseable {
         public Client send(byte[]... parts) {
             deliver(parts);
             settle();
+            return this;
+        }
+
+        /** Lets the broker do one step of a login, which may be that of another client. */
+        Client oneStep() {
+            requestThreads.remove().run();
+            channel.runPendingTasks();
             return this;
         }
 

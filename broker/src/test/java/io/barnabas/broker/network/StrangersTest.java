@@ -202,7 +202,7 @@ class StrangersTest {
     }
 
     @Test
-    void loginsTakeOneRequestThreadAndEndWithTheirConnections() {
+    void loginsTakeOneThreadAndEndWithTheirConnections() {
         var flood = flood(10);
         flood.forEach(client -> client.deliver(framed(handshake("PLAIN"), 1)));
         assertEquals(1, listener.requestThreads.size());
@@ -211,6 +211,42 @@ class StrangersTest {
         listener.requestThreads.remove().run();
         assertNull(listener.requestThreads.peek());
         assertNotNull(flood.get(9).send().frame());
+    }
+
+    @Test
+    void addressesTakeTurnsToLogIn() throws Exception {
+        var other = listener.connect(InetAddress.getByName("192.0.2.1"));
+        flood(10).forEach(client -> client.deliver(framed(handshake("PLAIN"), 1)));
+        other.deliver(framed(handshake("PLAIN"), 1));
+        assertNotNull(other.oneStep().oneStep().frame());
+    }
+
+    @Test
+    void listenersTakeTurnsToLogIn() throws Exception {
+        var settings = Map.of(
+                "listener.security.protocol.map",
+                "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT",
+                "listener.name.plaintext.sasl.enabled.mechanisms",
+                "SCRAM-SHA-256");
+        try (var two = new GuardedListener(settings)) {
+            for (int i = 0; i < 10; i++) {
+                two.connect(InetAddress.getByName("192.0.2." + i)).deliver(framed(handshake("PLAIN"), 1));
+            }
+            var other = two.connect("PLAINTEXT", InetAddress.getByName("192.0.2.1"));
+            other.deliver(framed(handshake("SCRAM-SHA-256"), 1));
+            assertNotNull(other.oneStep().oneStep().frame());
+        }
+    }
+
+    @Test
+    void aReauthenticationGoesBeforeStrangers() {
+        try (var sessions = new GuardedListener(Map.of("connections.max.reauth.ms", "60000"))) {
+            var known = sessions.connect();
+            known.logIn("alice");
+            sessions.connect().deliver(framed(handshake("PLAIN"), 1));
+            known.deliver(framed(handshake("PLAIN"), 1));
+            assertNotNull(known.oneStep().frame());
+        }
     }
 
     /** Kafka made an object of each, and ran out of memory (CVE-2026-111115). */
