@@ -13,7 +13,7 @@ import io.netty.channel.Channel;
  *
  * @param requestThreads run the handlers of requests that may take long
  * @param registry the handlers of the supported APIs
- * @param logins runs the steps of handshakes and logins; null if all listeners are PLAINTEXT
+ * @param logins runs the steps of handshakes and logins
  */
 record ConnectionPipeline(
         NetworkSettings settings,
@@ -24,25 +24,6 @@ record ConnectionPipeline(
         FailureLog failures,
         RequestCounts counts,
         LoginQueue logins) {
-
-    ConnectionPipeline(
-            NetworkSettings settings,
-            ConnectionLimits limits,
-            Guards guards,
-            Executor requestThreads,
-            HandlerRegistry registry,
-            FailureLog failures,
-            RequestCounts counts) {
-        this(
-                settings,
-                limits,
-                guards,
-                requestThreads,
-                registry,
-                failures,
-                counts,
-                guards.logins().isEmpty() ? null : new LoginQueue(requestThreads));
-    }
 
     void addTo(Channel channel, Connection connection) {
         var closings = limits.closings();

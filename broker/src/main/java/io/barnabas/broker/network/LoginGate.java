@@ -144,7 +144,7 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
         responses.whenAnswered(() -> loginThread.execute(() -> ask(current, bytes)));
     }
 
-    /** Runs on a request thread. */
+    /** Runs on the thread for logins. */
     private void ask(Login current, byte[] frame) {
         var reply = replyOf(current, frame);
         try {

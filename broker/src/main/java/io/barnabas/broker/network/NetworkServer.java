@@ -98,7 +98,14 @@ public final class NetworkServer implements AutoCloseable {
      */
     public void serve(HandlerRegistry registry, FailureLog failures, Telemetry telemetry) {
         pipeline = new ConnectionPipeline(
-                settings, limits, guards, requestThreads.executor(), registry, failures, new RequestCounts(telemetry));
+                settings,
+                limits,
+                guards,
+                requestThreads.executor(),
+                registry,
+                failures,
+                new RequestCounts(telemetry),
+                new LoginQueue(requestThreads.ofLogins()));
         listening.forEach(channel -> channel.config().setAutoRead(true));
     }
 

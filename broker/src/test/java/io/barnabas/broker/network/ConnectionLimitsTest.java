@@ -181,7 +181,8 @@ class ConnectionLimitsTest {
                         Runnable::run,
                         registry,
                         new FailureLog(),
-                        new RequestCounts(new Telemetry()))
+                        new RequestCounts(new Telemetry()),
+                        new LoginQueue(Runnable::run))
                 .addTo(
                         channel,
                         new Connection(

@@ -102,7 +102,8 @@ public final class GuardedListener implements AutoCloseable {
                 requestThreads::add,
                 new HandlerRegistry(handlers, new OnlyTheNode()),
                 new FailureLog(),
-                new RequestCounts(new Telemetry()));
+                new RequestCounts(new Telemetry()),
+                new LoginQueue(requestThreads::add));
     }
 
     /** The configuration of a node whose listener SASL has PLAIN and SCRAM-SHA-256. */
@@ -232,7 +233,11 @@ public final class GuardedListener implements AutoCloseable {
             pipeline.addTo(
                     channel,
                     new Connection(
-                            1, listenerName, from, Runnable::run, pipeline.registry().authorizer()));
+                            1,
+                            listenerName,
+                            from,
+                            Runnable::run,
+                            pipeline.registry().authorizer()));
             channel.pipeline().fireChannelActive();
         }
 

@@ -84,7 +84,8 @@ final class QuotaListeners implements AutoCloseable {
                         Runnable::run,
                         registry,
                         new FailureLog(),
-                        new RequestCounts(node.telemetry))
+                        new RequestCounts(node.telemetry),
+                        new LoginQueue(Runnable::run))
                 .addTo(channel, new Connection(1, listener, parse(address), Runnable::run, registry.authorizer()));
         channel.pipeline().fireChannelActive();
         channel.runPendingTasks();

@@ -37,7 +37,8 @@ public final class SimulatedListener {
                 requestThreads,
                 registry,
                 new FailureLog(),
-                new RequestCounts(new Telemetry()));
+                new RequestCounts(new Telemetry()),
+                new LoginQueue(requestThreads));
     }
 
     /** While the listener is full, it takes only new connections of other nodes, which share it with clients. */

@@ -3,20 +3,43 @@ package io.barnabas.broker.network;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.handler.security.SaslHandlers;
 import io.barnabas.broker.network.GuardedListener.Client;
+import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.quota.Quotas;
+import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.Cost;
+import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.FailureLog;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.RawClient;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.HeartbeatRequest;
+import io.barnabas.protocol.message.HeartbeatResponse;
+import io.barnabas.protocol.message.SaslHandshakeResponse;
+import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.WireWriter;
+import io.barnabas.storage.runtime.Clock;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -246,6 +269,64 @@ class StrangersTest {
             sessions.connect().deliver(framed(handshake("PLAIN"), 1));
             known.deliver(framed(handshake("PLAIN"), 1));
             assertNotNull(known.oneStep().frame());
+        }
+    }
+
+    @Test
+    void aLoginDoesNotWaitForTheRequestThreads() throws Exception {
+        var slow = new SlowRequests();
+        var telemetry = new Telemetry();
+        try (var threads = new IoThreads("io", 1);
+                var logins = Logins.of(GuardedListener.config(Map.of()), telemetry, Clock.SYSTEM);
+                var server = new NetworkServer(
+                        threads,
+                        NetworkSettings.DEFAULTS,
+                        new ConnectionLimits(Integer.MAX_VALUE, System::nanoTime),
+                        new Guards(NodeTls.NONE, logins, Quotas.NONE))) {
+            int open = server.listen("PLAINTEXT", "127.0.0.1", 0);
+            int secured = server.listen("SASL", "127.0.0.1", 0);
+            var handlers = new ArrayList<>(SaslHandlers.all());
+            handlers.add(slow);
+            server.serve(new HandlerRegistry(handlers, Authorizer.ALLOW_ALL), new FailureLog(), telemetry);
+            try (var first = new RawClient(open);
+                    var second = new RawClient(open)) {
+                first.send(new HeartbeatRequest(), 0);
+                second.send(new HeartbeatRequest(), 0);
+                slow.running.acquire(2);
+                try (var client = new RawClient(secured)) {
+                    var response = client.call(handshake("PLAIN"), 1, SaslHandshakeResponse.class);
+                    assertEquals(0, response.errorCode());
+                }
+            } finally {
+                slow.mayEnd.complete(new HeartbeatResponse());
+            }
+        }
+    }
+
+    /** Each holds a request thread until the test lets it go. */
+    private static final class SlowRequests implements Handler<ApiMessage> {
+        final Semaphore running = new Semaphore(0);
+        final CompletableFuture<HeartbeatResponse> mayEnd = new CompletableFuture<>();
+
+        @Override
+        public ApiKey api() {
+            return ApiKey.HEARTBEAT;
+        }
+
+        @Override
+        public Declaration declaration() {
+            return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.OVERLAPPING);
+        }
+
+        @Override
+        public CompletionStage<HeartbeatResponse> handle(RequestContext context, ApiMessage request) {
+            running.release();
+            return CompletableFuture.completedFuture(mayEnd.join());
+        }
+
+        @Override
+        public HeartbeatResponse failure(RequestContext context, ApiMessage request, ErrorCode error) {
+            return new HeartbeatResponse().errorCode(error.code());
         }
     }
 
