@@ -36,8 +36,9 @@ final class Strangers {
     /** The largest comes first, and of equal ones the oldest. */
     private final TreeSet<Crowd> crowds = new TreeSet<>(
             Comparator.<Crowd>comparingInt(crowd -> -crowd.members.size()).thenComparingLong(crowd -> crowd.number));
-    /** The bytes of those that have sent more than {@link #FREE_BYTES}, in the order in which they did. */
-    private final Map<Stranger, Long> talkative = new LinkedHashMap<>();
+    /** Those that have talkative members. The one with most bytes comes first, and of equal ones the oldest. */
+    private final TreeSet<Crowd> byBytes = new TreeSet<>(
+            Comparator.<Crowd>comparingLong(crowd -> -crowd.bytes).thenComparingLong(crowd -> crowd.number));
 
     private long crowdsEver;
     private long bytes;
@@ -49,6 +50,10 @@ final class Strangers {
         final long number;
         /** The oldest comes first. */
         final Set<Stranger> members = new LinkedHashSet<>(2);
+        /** The bytes of those that have sent more than {@link #FREE_BYTES}, in the order in which they did. */
+        final Map<Stranger, Long> talkative = new LinkedHashMap<>();
+
+        long bytes;
 
         Crowd(ByteBuffer network, long number) {
             this.network = network;
@@ -100,16 +105,26 @@ final class Strangers {
     /** Notes how many bytes a stranger has sent in all. Returns those that must close for them. */
     synchronized List<Stranger> hasSent(Stranger stranger, long totalBytes) {
         var oldest = new ArrayList<Stranger>(0);
-        if (all.containsKey(stranger)) {
-            var before = talkative.put(stranger, totalBytes);
-            bytes += totalBytes - (before == null ? 0 : before);
+        var crowd = all.get(stranger);
+        if (crowd != null) {
+            var before = crowd.talkative.put(stranger, totalBytes);
+            addBytes(crowd, totalBytes - (before == null ? 0 : before));
         }
         while (bytes > mostBytes) {
-            var next = talkative.keySet().iterator().next();
+            var next = byBytes.first().talkative.keySet().iterator().next();
             leave(next);
             oldest.add(next);
         }
         return oldest;
+    }
+
+    private void addBytes(Crowd crowd, long more) {
+        byBytes.remove(crowd);
+        crowd.bytes += more;
+        bytes += more;
+        if (!crowd.talkative.isEmpty()) {
+            byBytes.add(crowd);
+        }
     }
 
     /** Forgets a connection that has closed. Idempotent. */
@@ -152,8 +167,10 @@ final class Strangers {
         } else {
             crowds.add(crowd);
         }
-        var sent = talkative.remove(stranger);
-        bytes -= sent == null ? 0 : sent;
+        var sent = crowd.talkative.remove(stranger);
+        if (sent != null) {
+            addBytes(crowd, -sent);
+        }
         return true;
     }
 }

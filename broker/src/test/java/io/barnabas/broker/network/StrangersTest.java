@@ -225,6 +225,20 @@ class StrangersTest {
     }
 
     @Test
+    void aFloodOfBytesPushesOutOnlyItsOwnAddress() throws Exception {
+        var request = framed(joined(RawClient.frame(plain("alice", PASSWORD), 2, 1), new byte[60_000]));
+        var client = listener.connect(InetAddress.getByName("192.0.2.1"));
+        client.call(handshake("PLAIN"), 1);
+        client.send(Arrays.copyOf(request, 50_000));
+
+        var flood = flood(MOST / 2);
+        flood.forEach(other -> other.send(size(MAX_FRAME_BYTES)).send(new byte[40_000]));
+        assertFalse(flood.get(0).isOpen());
+        client.send(Arrays.copyOfRange(request, 50_000, request.length));
+        assertNotNull(client.response(ApiKey.SASL_AUTHENTICATE, 2));
+    }
+
+    @Test
     void loginsTakeOneThreadAndEndWithTheirConnections() {
         var flood = flood(10);
         flood.forEach(client -> client.deliver(framed(handshake("PLAIN"), 1)));
