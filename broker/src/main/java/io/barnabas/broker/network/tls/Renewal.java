@@ -110,8 +110,9 @@ final class Renewal {
             // New settings were checked when they were asked for. A node that starts skips those in between.
             if (wanted.equals(current.listener())) {
                 TlsChecks.checkMixedCluster(current, next);
-                checkDates(next);
             }
+            // As in Kafka, a request for new settings is accepted whatever the dates of the certificate.
+            checkDates(next);
             use(next, "now uses");
             refusal = null;
         } catch (SettingsException e) {

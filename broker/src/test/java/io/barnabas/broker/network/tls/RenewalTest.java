@@ -191,6 +191,24 @@ class RenewalTest {
     }
 
     @Test
+    void newSettingsInstallACertificateOnlyWhileItIsValid() {
+        start(Map.of("ssl.allow.san.changes", "true"));
+        var begin = now.plus(Duration.ofHours(1));
+        var early = authority.issue("CN=node", builder -> builder.notBefore(begin));
+        for (var invalid : List.of(authority.expired("CN=node"), early)) {
+            var settings = new HashMap<>(invalid.keys(Format.PEM));
+            settings.put("ssl.allow.san.changes", "true");
+            renewal.reconfigure(listener(settings));
+            assertEquals(first.certificate(), shown());
+        }
+        assertEquals(2, log.lines("is valid only from").size());
+        now = begin.plusSeconds(1);
+        renewal.look();
+        renewal.look();
+        assertEquals(early.certificate(), shown());
+    }
+
+    @Test
     void anExpiredCertificateStopsTheStartOnlyBetweenBrokers() throws IOException {
         Files.writeString(keys, pem(authority.expired("CN=node")));
         var refusal = assertThrows(SettingsException.class, () -> start(BETWEEN_BROKERS));
