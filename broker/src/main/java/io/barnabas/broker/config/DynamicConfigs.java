@@ -136,7 +136,7 @@ public final class DynamicConfigs {
         return names.isEmpty() ? Optional.empty() : Optional.of(sentence + ": " + names);
     }
 
-    private static boolean isStatic(String name) {
+    static boolean isStatic(String name) {
         return ConfigTable.BROKER.contains(name)
                 && !ConfigTable.BROKER.get(name).dynamic();
     }

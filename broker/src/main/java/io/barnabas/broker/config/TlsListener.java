@@ -66,8 +66,16 @@ public record TlsListener(String name, Use use, boolean serves, SecurityProtocol
     private static Map<String, String> valuesOf(BrokerConfig config, String name) {
         var own = "listener.name." + name.toLowerCase(Locale.ROOT) + ".ssl.";
         var values = new TreeMap<>(config.layers().all());
+        // Kafka accepts a read-only key at run time if it has a listener's prefix, but it has no effect.
+        values.keySet().removeIf(TlsListener::isReadOnly);
+        config.layers().ofFile().forEach(values::putIfAbsent);
         values.keySet().removeIf(key -> !key.startsWith("ssl.") && !key.startsWith(own));
         return Collections.unmodifiableMap(values);
+    }
+
+    private static boolean isReadOnly(String name) {
+        var base = ConfigSynonyms.listenerBase(name);
+        return DynamicConfigs.isStatic(base == null ? name : base);
     }
 
     public SecuritySettings settings() {

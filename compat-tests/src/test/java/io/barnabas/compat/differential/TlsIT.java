@@ -203,14 +203,18 @@ class TlsIT {
                 "accepted",
                 TestAuthority.prefixed(own, authority.expired("CN=node").keys(Format.PEM)));
         assertChange("accepted", Map.of(own + "ssl.client.auth", "requested"));
+        assertChange("accepted", Map.of(own + "ssl.principal.mapping.rules", "DEFAULT"));
+        assertChange("accepted", Map.of(own + "ssl.allow.dn.changes", "true"));
+        var renamed = TestAuthority.prefixed(own, authority.node("CN=other").keys(Format.PEM));
         var refused = List.of(
+                with(renamed, own + "ssl.allow.dn.changes", "true"),
                 renewed.keys(Format.PEM),
                 Map.of(location, folder.resolve("missing").toString()),
                 Map.of(
                         own + "ssl.truststore.location",
                         folder.resolve("missing").toString()),
                 Map.of(prefix("NONE") + "ssl.keystore.password", "wrong"),
-                TestAuthority.prefixed(own, authority.node("CN=other").keys(Format.PEM)),
+                renamed,
                 TestAuthority.prefixed(
                         own, authority.node("CN=node", "localhost").keys(Format.PEM)),
                 TestAuthority.prefixed(own, renewed.keys(Format.INLINE)),

@@ -197,6 +197,25 @@ class TlsSettingsTest {
         assertTrue(sasl.warnings().get(0).contains("Set listener.name.ssl.ssl.client.auth"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ssl.principal.mapping.rules | RULE:^.*$/admin/ | DEFAULT
+            ssl.allow.dn.changes        | true             | false
+            ssl.allow.san.changes       | true             | false
+            """)
+    void aReadOnlyKeyWithTheListenersPrefixIsAcceptedButHasNoEffect(String key, String value, String ofFile) {
+        var change = Map.of(OWN + key, value);
+        for (var inFile : List.of(key, OWN + key)) {
+            var settings = new HashMap<>(STORES.get(Format.PEM));
+            settings.put(inFile, ofFile);
+            var config = TlsServer.config(settings);
+            assertEquals(Optional.empty(), DynamicConfigs.refusal(config, change, true));
+            var changed =
+                    TlsListener.allOf(config.withDynamic(Map.of(), change)).get(0);
+            assertEquals(Optional.of(ofFile), changed.settings().text(key));
+        }
+    }
+
     @Test
     void aRefusedChangeSaysNothingAboutFiles() throws IOException {
         var config = TlsServer.config(STORES.get(Format.PEM));
