@@ -74,7 +74,7 @@ final class Stranger extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Health checks and the lifelines of controllers connect without logging in, so this is no warning. */
+    /** Health checks connect without logging in, so this is no warning. */
     private void timeOut() {
         LOG.debug(
                 "Closing the connection from {}: it did not log in in time",

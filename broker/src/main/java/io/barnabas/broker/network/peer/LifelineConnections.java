@@ -3,10 +3,12 @@ package io.barnabas.broker.network.peer;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.HostPort;
@@ -22,10 +24,14 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 
 /** {@link Lifelines} over sockets. */
 public final class LifelineConnections implements Lifelines {
+    /** Half of the time that a broker allows for a login. */
+    private static final long WITHOUT_LOGIN_MS = 5_000;
+
     private final IoThreads threads;
     private final PeerSettings settings;
     private final PeerSecurity toBrokers;
     private final Map<SecurityProtocol, Optional<PeerSecurity>> asGuest = new ConcurrentHashMap<>();
+    private final Set<Integer> refusingBrokers = ConcurrentHashMap.newKeySet();
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     /** For a node that has no credentials for the listeners of brokers. */
@@ -59,7 +65,12 @@ public final class LifelineConnections implements Lifelines {
                 .flatMap(protocol -> toBrokers.isFor(listener, protocol)
                         ? Optional.of(toBrokers)
                         : asGuest.computeIfAbsent(protocol, settings.security()::asGuestOf))
-                .map(security -> (nodeId, address) -> connect(nodeId, address, settings.securedBy(security)));
+                .map(this::connectorOf);
+    }
+
+    private Connector connectorOf(PeerSecurity security) {
+        Connector direct = (nodeId, address) -> connect(nodeId, address, settings.securedBy(security));
+        return security.isGuest() ? new GuestConnector(direct, refusingBrokers) : direct;
     }
 
     private CompletionStage<Lifeline> connect(int nodeId, HostPort address, PeerSettings chosen) {
@@ -70,7 +81,19 @@ public final class LifelineConnections implements Lifelines {
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new IOException("this node is shutting down", e));
         }
-        return dialer.connected.thenApply(connected -> new Connection(connected.channel()));
+        return dialer.connected.thenApply(connected -> {
+            if (chosen.security().isGuest() && chosen.security().protocol().usesSasl()) {
+                leaveInTime(connected.channel());
+            }
+            return new Connection(connected.channel());
+        });
+    }
+
+    /** The broker would count the connection as one that it had to drop before the login. The watch opens the next. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the close.
+    private static void leaveInTime(Channel channel) {
+        var leaving = channel.eventLoop().schedule(() -> channel.close(), WITHOUT_LOGIN_MS, TimeUnit.MILLISECONDS);
+        channel.closeFuture().addListener(closed -> leaving.cancel(false));
     }
 
     private void setUp(Channel channel) {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerSecurity implements AutoCloseable {
     /** For a PLAINTEXT listener. */
     public static final PeerSecurity NONE =
-            new PeerSecurity("PLAINTEXT", SecurityProtocol.PLAINTEXT, NodeTls.NONE, null, null);
+            new PeerSecurity("PLAINTEXT", SecurityProtocol.PLAINTEXT, NodeTls.NONE, null, null, false);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSecurity.class);
     private static final String BROKERS_KEY = "sasl.mechanism.inter.broker.protocol";
@@ -35,14 +35,21 @@ public final class PeerSecurity implements AutoCloseable {
     /** Null if this node does not log in. */
     private final PeerLogin login;
 
+    private final boolean isGuest;
     private final Refusals refusals;
 
     private PeerSecurity(
-            String listener, SecurityProtocol protocol, NodeTls tls, PeerLogin login, String mechanismKey) {
+            String listener,
+            SecurityProtocol protocol,
+            NodeTls tls,
+            PeerLogin login,
+            String mechanismKey,
+            boolean isGuest) {
         this.listener = listener;
         this.protocol = protocol;
         this.tls = tls;
         this.login = login;
+        this.isGuest = isGuest;
         refusals = new Refusals(listener, mechanismKey, this::principal);
     }
 
@@ -69,7 +76,7 @@ public final class PeerSecurity implements AutoCloseable {
     private static PeerSecurity of(BrokerConfig config, NodeTls tls, String listener, String key, boolean isNeeded) {
         var protocol = config.securityProtocol(listener);
         var login = protocol.usesSasl() ? login(config, listener, key, isNeeded) : null;
-        return new PeerSecurity(listener, protocol, tls, login, key);
+        return new PeerSecurity(listener, protocol, tls, login, key, false);
     }
 
     private static PeerLogin login(BrokerConfig config, String listener, String key, boolean isNeeded) {
@@ -98,14 +105,19 @@ public final class PeerSecurity implements AutoCloseable {
 
     /**
      * What a controller with these credentials uses for a lifeline to any listener of a broker. It does not log in,
-     * because its password is not meant for that listener; the broker then closes the lifeline every ten seconds.
+     * because its password is not meant for that listener.
      *
      * @return empty if the listener has TLS and this node has no truststore for it
      */
     Optional<PeerSecurity> asGuestOf(SecurityProtocol theirs) {
         return theirs.usesTls() && !protocol.usesTls()
                 ? Optional.empty()
-                : Optional.of(new PeerSecurity(listener, theirs, tls, null, CONTROLLERS_KEY));
+                : Optional.of(new PeerSecurity(listener, theirs, tls, null, CONTROLLERS_KEY, true));
+    }
+
+    /** Whether this comes from {@link #asGuestOf}. */
+    boolean isGuest() {
+        return isGuest;
     }
 
     boolean isFor(String listenerName, SecurityProtocol theirs) {

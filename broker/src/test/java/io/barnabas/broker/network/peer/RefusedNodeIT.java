@@ -25,12 +25,17 @@ import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.protocol.message.ApiVersionsRequest;
+import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.message.MetadataFeedRequest;
+import io.barnabas.protocol.message.SaslHandshakeRequest;
+import io.barnabas.protocol.message.SaslHandshakeResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.testing.Wait;
 import org.junit.jupiter.api.AfterAll;
@@ -42,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -265,6 +271,46 @@ class RefusedNodeIT {
     }
 
     @Test
+    void aRefusedGuestWarnsOnceAndLeavesTheBrokerAlone() {
+        var foreign = new TestAuthority(home.resolve("stores"), "CN=Foreign");
+        try (var log = CapturedLog.of("io.barnabas.broker.network.peer");
+                var links = new Links(foreign.trust(Format.PEM))) {
+            var guest = links.lifelines
+                    .toBrokers("INTERNAL", SecurityProtocol.SASL_SSL.id())
+                    .orElseThrow();
+            var first = guest.connect(1, address("CONTROLLER")).toCompletableFuture();
+            var refusal = assertThrows(ExecutionException.class, first::get).getCause();
+            var second = guest.connect(1, address("CONTROLLER")).toCompletableFuture();
+            assertSame(
+                    refusal, assertThrows(ExecutionException.class, second::get).getCause(), "no new attempt");
+            assertEquals(1, log.lines().size(), log.lines().toString());
+            assertEquals(
+                    1,
+                    log.lines("WARN This controller notices the end of broker 1 only by")
+                            .size());
+        }
+    }
+
+    @Test
+    void aGuestLeavesBeforeItsTimeForALoginIsOver() throws Exception {
+        try (var links = new Links(Map.of());
+                var earlier = new RawClient(address("OPEN").port())) {
+            earlier.call(new ApiVersionsRequest(), 0, ApiVersionsResponse.class);
+            var guest = links.lifelines
+                    .toBrokers("OPEN", SecurityProtocol.SASL_PLAINTEXT.id())
+                    .orElseThrow()
+                    .connect(1, address("OPEN"))
+                    .toCompletableFuture()
+                    .get();
+            guest.ended().toCompletableFuture().get(LONG_MS, TimeUnit.MILLISECONDS);
+            // The broker would have dropped this connection first.
+            var handshake = new SaslHandshakeRequest().mechanism("PLAIN");
+            assertEquals(
+                    0, earlier.call(handshake, 1, SaslHandshakeResponse.class).errorCode());
+        }
+    }
+
+    @Test
     @Tag("long")
     void aLifelineOutlastsTheTimeForALoginAndItsSession() throws Exception {
         try (var links = new Links(Map.of())) {
@@ -272,14 +318,11 @@ class RefusedNodeIT {
                     .connect(1, address("CONTROLLER"))
                     .toCompletableFuture()
                     .get();
-            var guest = links.lifelines
-                    .toBrokers("OPEN", SecurityProtocol.SASL_PLAINTEXT.id())
-                    .orElseThrow()
-                    .connect(1, address("OPEN"))
-                    .toCompletableFuture()
-                    .get();
-            // This one has not logged in, so its end shows that the time is over.
-            guest.ended().toCompletableFuture().get(LONG_MS, TimeUnit.MILLISECONDS);
+            // This one does not log in, so its end shows that the time is over.
+            try (var silent =
+                    new Socket(InetAddress.getLoopbackAddress(), address("OPEN").port())) {
+                assertEquals(-1, silent.getInputStream().read());
+            }
             var ended = line.ended().toCompletableFuture();
             assertThrows(TimeoutException.class, () -> ended.get(1, TimeUnit.SECONDS));
         }
