@@ -39,10 +39,6 @@ final class PartitionsDecider {
         this.dice = dice;
     }
 
-    Decision<CreatePartitionsResponse> create(MetadataImage image, CreatePartitionsRequest request) {
-        return create(image, request, partitions -> true);
-    }
-
     /** Adds partitions. The quota is asked last, with the new partitions of each topic that nothing else refuses. */
     Decision<CreatePartitionsResponse> create(
             MetadataImage image, CreatePartitionsRequest request, IntPredicate quota) {

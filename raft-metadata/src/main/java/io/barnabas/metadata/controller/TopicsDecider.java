@@ -54,10 +54,6 @@ final class TopicsDecider {
         this.ids = ids;
     }
 
-    Decision<CreateTopicsResponse> create(MetadataImage image, CreateTopicsRequest request) {
-        return create(image, request, partitions -> true);
-    }
-
     /**
      * Creates topics. All topics of a request are checked against the same image; only the room in the heaps is shared.
      *
@@ -300,10 +296,6 @@ final class TopicsDecider {
                 .name(name)
                 .errorCode(refusal.error().code())
                 .errorMessage(refusal.message());
-    }
-
-    Decision<DeleteTopicsResponse> delete(MetadataImage image, DeleteTopicsRequest request) {
-        return delete(image, request, partitions -> true);
     }
 
     /** Deletes topics by name or id. The caller has checked that {@code delete.topic.enable} allows it. */

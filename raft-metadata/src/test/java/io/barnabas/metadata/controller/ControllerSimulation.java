@@ -188,7 +188,7 @@ class ControllerSimulation {
                 }
                 request.topics().add(topic);
             }
-            var decision = deciders.topics.create(image, request);
+            var decision = deciders.topics.create(image, request, Deciders.NO_QUOTA);
             for (var result : decision.response().topics()) {
                 if (result.errorCode() == ErrorCode.NONE.code()) {
                     assertTrue(topicIds.add(result.topicId()), "a topic id was given twice");
@@ -200,7 +200,7 @@ class ControllerSimulation {
         private void deleteTopic() {
             var request = new DeleteTopicsRequest();
             request.topicNames().add(anyName());
-            commit(deciders.topics.delete(image, request).records());
+            commit(deciders.topics.delete(image, request, Deciders.NO_QUOTA).records());
         }
 
         private void addPartitions() {
@@ -210,7 +210,7 @@ class ControllerSimulation {
                             .name(anyName())
                             .count(random.nextInt(9))
                             .assignments(null));
-            commit(deciders.partitions.create(image, request).records());
+            commit(deciders.partitions.create(image, request, Deciders.NO_QUOTA).records());
         }
 
         /** A leader removes in-sync replicas or adds others at random. */

@@ -3,6 +3,7 @@ package io.barnabas.metadata.controller;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.IntPredicate;
 
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.LevelRange;
@@ -20,6 +21,7 @@ final class Deciders {
     static final String CLUSTER = "the-cluster";
     static final int NODE = 1;
     static final long SESSION_MS = 9_000;
+    static final IntPredicate NO_QUOTA = partitions -> true;
     static final Map<String, LevelRange> SUPPORTED = Map.of(
             "metadata.version", new LevelRange((short) 7, (short) 30),
             "group.version", new LevelRange((short) 0, (short) 1),

@@ -56,7 +56,8 @@ class HeapRoomTest {
     }
 
     private List<CreatableTopicResult> create(CreatableTopic... topics) {
-        var decision = deciders.topics.create(image, new CreateTopicsRequest().topics(List.of(topics)));
+        var decision =
+                deciders.topics.create(image, new CreateTopicsRequest().topics(List.of(topics)), Deciders.NO_QUOTA);
         image = image.applyAll(decision.records());
         return decision.response().topics();
     }
@@ -112,7 +113,7 @@ class HeapRoomTest {
                 .topics(List.of(
                         new CreatePartitionsTopic().name("a").count(1_000).assignments(null),
                         new CreatePartitionsTopic().name("b").count(1_000).assignments(null)));
-        var decision = deciders.partitions.create(image, request);
+        var decision = deciders.partitions.create(image, request, Deciders.NO_QUOTA);
         assertEquals(REFUSED, decision.response().results().get(1).errorCode());
         assertEquals(999, decision.records().size());
     }

@@ -72,7 +72,7 @@ class PartitionsDeciderTest {
     @ParameterizedTest
     @MethodSource("refused")
     void refusesWithKafkasMessages(CreatePartitionsTopic topic, ErrorCode error, String message) {
-        var decision = deciders.partitions.create(image, request(topic));
+        var decision = deciders.partitions.create(image, request(topic), Deciders.NO_QUOTA);
 
         assertTrue(decision.records().isEmpty());
         var result = decision.response().results().get(0);
@@ -83,7 +83,8 @@ class PartitionsDeciderTest {
 
     @Test
     void aTopicNamedTwiceIsRefusedOnce() {
-        var decision = deciders.partitions.create(image, request(grow("t", 3, ANYWHERE), grow("t", 4, ANYWHERE)));
+        var decision = deciders.partitions.create(
+                image, request(grow("t", 3, ANYWHERE), grow("t", 4, ANYWHERE)), Deciders.NO_QUOTA);
 
         assertEquals(1, decision.response().results().size());
         assertEquals(
@@ -93,12 +94,13 @@ class PartitionsDeciderTest {
 
     @Test
     void addsPartitions() {
-        var decision = deciders.partitions.create(image, request(grow("t", 5, ANYWHERE)));
+        var decision = deciders.partitions.create(image, request(grow("t", 5, ANYWHERE)), Deciders.NO_QUOTA);
         var topic = image.applyAll(decision.records()).topics().byName("t");
         assertEquals(5, topic.partitionCount());
         assertEquals(2, topic.partition(4).replicas().size());
 
-        var assigned = deciders.partitions.create(image, request(grow("t", 3, List.of(List.of(3, 1)))));
+        var assigned =
+                deciders.partitions.create(image, request(grow("t", 3, List.of(List.of(3, 1)))), Deciders.NO_QUOTA);
         assertEquals(
                 List.of(3, 1),
                 image.applyAll(assigned.records())
@@ -107,7 +109,7 @@ class PartitionsDeciderTest {
                         .partition(2)
                         .replicas());
         assertTrue(deciders.partitions
-                .create(image, request(grow("t", 5, ANYWHERE)).validateOnly(true))
+                .create(image, request(grow("t", 5, ANYWHERE)).validateOnly(true), Deciders.NO_QUOTA)
                 .records()
                 .isEmpty());
     }
@@ -117,7 +119,7 @@ class PartitionsDeciderTest {
         var small = Deciders.topic(Deciders.cluster(1), "t", 1, 1, 2);
 
         var result = deciders.partitions
-                .create(small, request(grow("t", 2, ANYWHERE)))
+                .create(small, request(grow("t", 2, ANYWHERE)), Deciders.NO_QUOTA)
                 .response()
                 .results()
                 .get(0);

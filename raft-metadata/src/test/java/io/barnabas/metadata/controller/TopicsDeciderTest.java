@@ -163,7 +163,7 @@ class TopicsDeciderTest {
     @ParameterizedTest
     @MethodSource("refused")
     void refusesWithKafkasMessages(CreatableTopic topic, ErrorCode error, String message) {
-        var decision = deciders.topics.create(image, request(topic("fine", 1, 1), topic));
+        var decision = deciders.topics.create(image, request(topic("fine", 1, 1), topic), Deciders.NO_QUOTA);
 
         var results = decision.response().topics();
         assertEquals(2, results.size());
@@ -179,7 +179,8 @@ class TopicsDeciderTest {
 
     @Test
     void aTopicNamedTwiceIsRefusedOnceAtTheEnd() {
-        var decision = deciders.topics.create(image, request(topic("a", 1, 1), topic("b", 1, 1), topic("a", 2, 1)));
+        var decision = deciders.topics.create(
+                image, request(topic("a", 1, 1), topic("b", 1, 1), topic("a", 2, 1)), Deciders.NO_QUOTA);
 
         var results = decision.response().topics();
         assertEquals(
@@ -190,7 +191,7 @@ class TopicsDeciderTest {
 
     @Test
     void returnsPartitionsReplicasAndConfigs() {
-        var decision = deciders.topics.create(image, request(configured("a", "retention.ms", "5")));
+        var decision = deciders.topics.create(image, request(configured("a", "retention.ms", "5")), Deciders.NO_QUOTA);
 
         var result = decision.response().topics().get(0);
         assertEquals(1, result.numPartitions());
@@ -209,7 +210,7 @@ class TopicsDeciderTest {
 
     @Test
     void usesDefaultsForMissingValues() {
-        var decision = deciders.topics.create(image, request(topic("a", -1, -1)));
+        var decision = deciders.topics.create(image, request(topic("a", -1, -1)), Deciders.NO_QUOTA);
 
         var topic = image.applyAll(decision.records()).topics().byName("a");
         assertEquals(2, topic.partitionCount());
@@ -224,7 +225,7 @@ class TopicsDeciderTest {
 
     @Test
     void validateOnlyChangesNothing() {
-        var decision = deciders.topics.create(image, request(topic("a", 3, 2)).validateOnly(true));
+        var decision = deciders.topics.create(image, request(topic("a", 3, 2)).validateOnly(true), Deciders.NO_QUOTA);
 
         assertTrue(decision.records().isEmpty());
         assertEquals(3, decision.response().topics().get(0).numPartitions());
@@ -234,14 +235,14 @@ class TopicsDeciderTest {
     void fencedReplicasAreNotInSync() {
         var limping = Deciders.fence(image, 1);
 
-        var decision = deciders.topics.create(limping, request(assigned("a", new int[] {1, 2})));
+        var decision = deciders.topics.create(limping, request(assigned("a", new int[] {1, 2})), Deciders.NO_QUOTA);
         var partition =
                 limping.applyAll(decision.records()).topics().byName("a").partition(0);
         assertEquals(List.of(1, 2), partition.replicas());
         assertEquals(List.of(2), partition.isr());
         assertEquals(2, partition.leader());
 
-        var refused = deciders.topics.create(limping, request(assigned("b", new int[] {1})));
+        var refused = deciders.topics.create(limping, request(assigned("b", new int[] {1})), Deciders.NO_QUOTA);
         assertEquals(
                 "All brokers specified in the manual partition assignment for partition 0 are fenced or in controlled"
                         + " shutdown.",
@@ -253,7 +254,7 @@ class TopicsDeciderTest {
         var dead = Deciders.fence(Deciders.cluster(1), 1);
 
         var result = deciders.topics
-                .create(dead, request(topic("a", 1, 1)))
+                .create(dead, request(topic("a", 1, 1)), Deciders.NO_QUOTA)
                 .response()
                 .topics()
                 .get(0);
@@ -266,7 +267,8 @@ class TopicsDeciderTest {
 
     @Test
     void limitsOneRequest() {
-        var decision = deciders.topics.create(image, request(topic("a", 6_000, 1), topic("b", 6_000, 1)));
+        var decision =
+                deciders.topics.create(image, request(topic("a", 6_000, 1), topic("b", 6_000, 1)), Deciders.NO_QUOTA);
 
         assertTrue(decision.records().isEmpty());
         for (var result : decision.response().topics()) {
@@ -278,13 +280,13 @@ class TopicsDeciderTest {
         for (int i = 0; i < 6_000; i++) {
             manyTopics.topics().add(topic("t" + i, 1, 1));
         }
-        var tooMany = deciders.topics.create(image, manyTopics);
+        var tooMany = deciders.topics.create(image, manyTopics, Deciders.NO_QUOTA);
         assertTrue(tooMany.records().isEmpty());
         assertEquals(
                 "Unable to perform excessively large batch operation. One request may make at most 10000 changes. A new topic counts once, and once more for each of its partitions and configs.",
                 tooMany.response().topics().get(0).errorMessage());
         var overflow = deciders.topics.create(
-                image, request(topic("a", Integer.MAX_VALUE, 1), topic("b", Integer.MAX_VALUE, 1)));
+                image, request(topic("a", Integer.MAX_VALUE, 1), topic("b", Integer.MAX_VALUE, 1)), Deciders.NO_QUOTA);
         assertEquals(
                 ErrorCode.POLICY_VIOLATION.code(),
                 overflow.response().topics().get(0).errorCode());
@@ -294,7 +296,8 @@ class TopicsDeciderTest {
     void settingMinInsyncReplicasClearsEligibleLeaders() {
         var withElr = Deciders.withElr(image);
 
-        var decision = deciders.topics.create(withElr, request(configured("a", "min.insync.replicas", "2")));
+        var decision = deciders.topics.create(
+                withElr, request(configured("a", "min.insync.replicas", "2")), Deciders.NO_QUOTA);
 
         assertEquals(
                 List.of("TopicRecord", "ConfigRecord", "ClearElrRecord", "PartitionRecord"),
@@ -309,7 +312,7 @@ class TopicsDeciderTest {
         var request = new DeleteTopicsRequest();
         what.accept(request);
 
-        var decision = deciders.topics.delete(image, request);
+        var decision = deciders.topics.delete(image, request, Deciders.NO_QUOTA);
 
         var results = decision.response().responses();
         assertEquals(1, results.size());
@@ -399,8 +402,8 @@ class TopicsDeciderTest {
         var request = new DeleteTopicsRequest();
         request.topicNames().add("old.topic");
 
-        var after =
-                configured.applyAll(deciders.topics.delete(configured, request).records());
+        var after = configured.applyAll(
+                deciders.topics.delete(configured, request, Deciders.NO_QUOTA).records());
 
         assertTrue(after.configs().of(ResourceType.TOPIC, "old.topic").isEmpty());
         assertTrue(after.topics().collidingWith("old_topic").isEmpty());
