@@ -45,7 +45,7 @@ final class NodeSecurity implements AutoCloseable {
             var tls = parts.add(NodeTls.start(config, telemetry, clock::nowMs));
             var logins = parts.add(Logins.of(config, telemetry, clock));
             users = new QuorumUsers(config, logins::apply);
-            guards = new Guards(tls, logins, Quotas.of(config, telemetry, clock));
+            guards = new Guards(tls, logins, parts.add(Quotas.of(config, telemetry, clock)));
             adminTls = config.adminEndpoints().stream().anyMatch(AdminListener::usesTls)
                     ? Optional.of(parts.add(new AdminTls(config, telemetry, clock::nowMs)))
                     : Optional.empty();

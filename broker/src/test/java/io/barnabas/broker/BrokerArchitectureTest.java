@@ -146,7 +146,8 @@ class BrokerArchitectureTest {
      *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code ExchangeThreads}, {@code
      *       LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
      *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code HostNames}: a simulation replaces them
-     *   <li>{@code TlsThreads}, {@code HostLookups}: a simulation has no TLS, and no quotas for host names
+     *   <li>{@code TlsThreads}, {@code HostLookups}, {@code SystemNames}: a simulation has no TLS, and no limits for
+     *       host names
      * </ul>
      */
     @Test
@@ -162,7 +163,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|WheelTimer|RequestThreads|HostNames|TlsThreads|HostLookups)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|WheelTimer|RequestThreads|HostNames|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

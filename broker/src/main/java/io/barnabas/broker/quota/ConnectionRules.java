@@ -1,13 +1,13 @@
 package io.barnabas.broker.quota;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 import io.barnabas.broker.config.AddressLimits;
 import io.barnabas.broker.config.BrokerConfig;
@@ -37,19 +37,17 @@ final class ConnectionRules {
         static final OfListener NONE = new OfListener(UNLIMITED, UNLIMITED);
     }
 
-    /**
-     * Resolves the host names among the limits, which may block.
-     *
-     * @param nodeHosts the hosts of the cluster's nodes
-     */
+    /** @param nodeHosts the hosts of the cluster's nodes */
     ConnectionRules(
             BrokerConfig config,
             AddressLimits limits,
             Map<QuotaEntity, Map<String, Double>> quotas,
-            Set<String> nodeHosts) {
+            Set<String> nodeHosts,
+            Function<String, List<InetAddress>> addressesOf) {
         generalCount = limits.general();
-        limits.overrides().forEach((host, count) -> resolve(host).forEach(address -> counts.put(address, count)));
-        nodeHosts.forEach(host -> ofNodes.addAll(resolve(host)));
+        limits.overrides()
+                .forEach((host, count) -> addressesOf.apply(host).forEach(address -> counts.put(address, count)));
+        nodeHosts.forEach(host -> ofNodes.addAll(addressesOf.apply(host)));
         double general = Double.POSITIVE_INFINITY;
         for (var quota : quotas.entrySet()) {
             Double rate = quota.getValue().get(ClientQuotasImage.CONNECTION_CREATION_RATE);
@@ -58,7 +56,7 @@ final class ConnectionRules {
                 if (host == null) {
                     general = rate;
                 } else {
-                    resolve(host).forEach(address -> rates.put(address, rate));
+                    addressesOf.apply(host).forEach(address -> rates.put(address, rate));
                 }
             }
         }
@@ -82,15 +80,6 @@ final class ConnectionRules {
         } catch (NumberFormatException e) {
             LOG.error("{} is ignored, because it is not a whole number", key);
             return UNLIMITED;
-        }
-    }
-
-    private static List<InetAddress> resolve(String host) {
-        try {
-            return List.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException e) {
-            LOG.warn("The limits of connections do not know the host {}, because its name does not resolve", host);
-            return List.of();
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.config.AddressLimits;
 import io.barnabas.broker.config.BrokerConfig;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The quotas that a node enforces. It keeps them in step with the metadata and the dynamic configs. Any thread. */
-public final class Quotas {
+public final class Quotas implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
 
     /** For listeners without quotas. It must not be given metadata. */
@@ -27,6 +28,8 @@ public final class Quotas {
     private final LongSupplier nowMs;
     private final ConnectionQuotas ofBroker;
     private final ConnectionQuotas ofController;
+    private final NameService names;
+    private final HostAddresses addresses;
     private volatile ConnectionRules connectionRules;
     /** Null while no user or client id has a quota. */
     private volatile ClientMeter active;
@@ -44,9 +47,12 @@ public final class Quotas {
         nowMs = null;
         ofBroker = null;
         ofController = null;
+        names = null;
+        addresses = null;
     }
 
-    private Quotas(BrokerConfig config, Telemetry telemetry, Clock clock) {
+    Quotas(BrokerConfig config, Telemetry telemetry, Clock clock, NameService names) {
+        this.names = names;
         this.config = config;
         this.telemetry = telemetry;
         nowMs = () -> Math.floorDiv(clock.nanoTime(), 1_000_000);
@@ -54,16 +60,22 @@ public final class Quotas {
         ofBroker = new ConnectionQuotas(() -> connectionRules, windows, telemetry, nowMs);
         ofController = new ConnectionQuotas(() -> connectionRules, windows, telemetry, nowMs);
         addressLimits = AddressLimits.of(config);
+        addresses = new HostAddresses(names, this::renewConnectionRules);
+        // The limits of the file must hold from the first connection on.
+        Stream.concat(addressLimits.overrides().keySet().stream(), nodeHosts().stream())
+                .filter(HostAddresses::isName)
+                .distinct()
+                .forEach(addresses::resolveNow);
         renewConnectionRules();
     }
 
     /**
-     * Begins with the limits of the configuration.
+     * Begins with the limits of the configuration, and waits until their host names are resolved.
      *
      * @throws ConfigException if the limits for addresses are malformed
      */
     public static Quotas of(BrokerConfig config, Telemetry telemetry, Clock clock) {
-        return new Quotas(config, telemetry, clock);
+        return new Quotas(config, telemetry, clock, new SystemNames());
     }
 
     /** What measures clients; null while no user or client id has a quota. */
@@ -118,9 +130,16 @@ public final class Quotas {
         active = meter.use(quotas()) ? meter : null;
     }
 
-    private void renewConnectionRules() {
+    private synchronized void renewConnectionRules() {
         nodeHosts = nodeHosts();
-        connectionRules = new ConnectionRules(config, addressLimits, quotas(), nodeHosts);
+        var used = new HashSet<String>();
+        connectionRules = new ConnectionRules(config, addressLimits, quotas(), nodeHosts, host -> {
+            if (HostAddresses.isName(host)) {
+                used.add(host);
+            }
+            return addresses.of(host);
+        });
+        addresses.follow(used);
     }
 
     /** The hosts of the cluster's nodes. They matter only if addresses must be listed to connect. */
@@ -139,5 +158,12 @@ public final class Quotas {
         }
         hosts.remove("");
         return hosts;
+    }
+
+    @Override
+    public void close() {
+        if (names != null) {
+            names.stop();
+        }
     }
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.network.QuotaListeners.Client;
+import io.barnabas.broker.quota.HandRunQuotas;
 import io.barnabas.metadata.image.ClientQuotasImage;
 import io.barnabas.metadata.image.QuotaEntity;
 import io.barnabas.protocol.message.ApiKey;
@@ -144,6 +145,59 @@ class AddressGateTest {
 
         listeners.node.configure(Map.of(OVERRIDES, OF_NODES + ":0"));
         assertFalse(node().isOpen());
+    }
+
+    @Test
+    void namesAreResolvedInTheBackgroundAndKeepTheirLastAddresses() {
+        var names = listeners.node.names;
+        listeners.node.configure(Map.of(PER_IP, "0", OVERRIDES, TWO + ":5"));
+        assertEquals(0, names.waitingTasks());
+
+        names.addresses.put("app.invalid", ONE);
+        listeners.node.configure(Map.of(PER_IP, "0", OVERRIDES, TWO + ":5,app.invalid:5"));
+        assertEquals(0, names.lookups());
+        assertTrue(isServed(client(TWO)));
+        names.runTasks();
+        assertTrue(isServed(client(ONE)));
+
+        names.addresses.clear();
+        setRate(null, 100);
+        names.runTasks();
+        assertTrue(isServed(client(ONE)));
+        assertEquals(1, names.waitingTasks());
+
+        listeners.node.configure(Map.of());
+        names.runTasks();
+        assertEquals(0, names.waitingTasks());
+    }
+
+    @Test
+    void aNodeMayReturnUnderItsNameWithAnotherAddress() {
+        var names = listeners.node.names;
+        listeners.node.configure(Map.of(PER_IP, "0", OVERRIDES, ONE + ":5"));
+        var endpoint =
+                new RegisterBrokerRecord.BrokerEndpoint().name("INTERNAL").host("node.invalid");
+        listeners.node.apply(new RegisterBrokerRecord().brokerId(2).endPoints(List.of(endpoint)));
+        names.runTasks();
+        names.addresses.put("node.invalid", TWO);
+        names.runTasks();
+        assertFalse(node().isOpen());
+        names.addresses.put("node.invalid", OF_NODES);
+        names.runTasks();
+        assertTrue(isServed(node()));
+        assertFalse(listeners.connect("INTERNAL", TWO, "broker-2").isOpen());
+    }
+
+    @Test
+    void theNamesOfTheFileHoldFromTheFirstConnectionOn() {
+        var node = new HandRunQuotas(Map.of(OVERRIDES, "app.invalid:0"), Map.of("app.invalid", ONE));
+        try (var started = new QuotaListeners(node)) {
+            assertFalse(started.connect("EXTERNAL", ONE, "app").isOpen());
+            node.names.addresses.put("app.invalid", TWO);
+            node.names.runTasks();
+            assertTrue(started.connect("EXTERNAL", ONE, "app").isOpen());
+            assertFalse(started.connect("EXTERNAL", TWO, "app").isOpen());
+        }
     }
 
     private void setRate(String address, int rate) {

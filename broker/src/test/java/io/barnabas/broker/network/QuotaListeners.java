@@ -48,7 +48,11 @@ final class QuotaListeners implements AutoCloseable {
     private final List<EmbeddedChannel> channels = new ArrayList<>();
 
     QuotaListeners(Map<String, String> settings) {
-        node = new HandRunQuotas(settings);
+        this(new HandRunQuotas(settings));
+    }
+
+    QuotaListeners(HandRunQuotas node) {
+        this.node = node;
         limits = new ConnectionLimits(Integer.MAX_VALUE, node::nanoTime);
         limits.interBrokerListener("INTERNAL", false);
     }

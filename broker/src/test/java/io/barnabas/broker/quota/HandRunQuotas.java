@@ -14,12 +14,19 @@ import io.barnabas.protocol.wire.ApiMessage;
 /** The quotas of a node with the listeners EXTERNAL and INTERNAL, whose time and metadata a test changes. */
 public final class HandRunQuotas {
     public final Telemetry telemetry = new Telemetry();
+    public final HandRunNames names = new HandRunNames();
     public final Quotas quotas;
     private final BrokerConfig config;
     private MetadataImage image = MetadataImage.EMPTY;
     private long nowMs;
 
     public HandRunQuotas(Map<String, String> settings) {
+        this(settings, Map.of());
+    }
+
+    /** @param hosts the address of each name that resolves at the start */
+    public HandRunQuotas(Map<String, String> settings, Map<String, String> hosts) {
+        names.addresses.putAll(hosts);
         var all = new HashMap<>(Map.of(
                 "process.roles", "broker",
                 "node.id", "1",
@@ -30,7 +37,7 @@ public final class HandRunQuotas {
                 "listeners", "EXTERNAL://127.0.0.1:9092,INTERNAL://127.0.0.1:9094"));
         all.putAll(settings);
         config = BrokerConfig.of(all);
-        quotas = Quotas.of(config, telemetry, () -> nowMs);
+        quotas = new Quotas(config, telemetry, () -> nowMs, names);
     }
 
     public long nanoTime() {

@@ -62,7 +62,7 @@ public final class Host {
     }
 
     /** The bytes of an address; none if the text is something else. Never asks a name server. */
-    private static byte[] parse(String text) {
+    public static byte[] parse(String text) {
         if (text.contains(":")) {
             var bare = text.replaceAll("^\\[|%.*|]$", "");
             try {
