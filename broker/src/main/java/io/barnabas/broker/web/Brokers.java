@@ -93,7 +93,10 @@ final class Brokers {
                 int leader = quorum.topics().get(0).partitions().get(0).leaderId();
                 return leader < 0 ? null : leader;
             }
-        } catch (ApiException noController) {
+        } catch (ApiException e) {
+            if (e.error() == ErrorCode.THROTTLING_QUOTA_EXCEEDED) {
+                throw e;
+            }
             // The page shows that there is no active controller.
         }
         return null;

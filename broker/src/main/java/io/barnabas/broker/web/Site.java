@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.config.BrokerConfig;
@@ -27,6 +28,8 @@ public record Site(
         RecordReaders recordReaders,
         PageAccess access) {
     private static final Client.Limits LIMITS = new Client.Limits(1_000, 2_000, 5_000, Integer.MAX_VALUE);
+    /** All visitors share few threads, so an HTTP request waits for quotas only while it is younger than this. */
+    private static final int QUOTAS_MS = 5_000;
 
     /** @param advertised the advertised listeners, with the ports that were really bound */
     public static Site ofBroker(BrokerConfig config, List<Listener> advertised, Supplier<MetadataImage> image) {
@@ -90,6 +93,7 @@ public record Site(
     /** Connects when the client is first used. */
     Client connect(ClientSecurity security) {
         var client = new Client(own == null ? brokers.get() : List.of(own), "admin-page", LIMITS, security);
+        client.waitForQuotasUntil(Deadline.in(QUOTAS_MS));
         if (own != null) {
             client.useAddress(nodeId, own);
         }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -26,6 +27,8 @@ import io.barnabas.protocol.record.RecordBatches;
 final class TopicLogs {
     /** The epoch of a request that begins no fetch session. */
     private static final int NO_SESSION = -1;
+
+    private static final int THROTTLED_ATTEMPTS = 10;
 
     private final ClusterReader cluster;
     private final MetadataResponseTopic topic;
@@ -114,12 +117,25 @@ final class TopicLogs {
                 .topics(List.of(wanted));
         Map<Integer, PartitionData> read = new HashMap<>();
         int leader = leader(offsets.keySet().iterator().next());
-        cluster.<FetchResponse>ask(Map.of(leader, request)).values().stream()
+        fetchFrom(leader, request).stream()
                 .flatMap(response -> response.responses().stream())
                 .flatMap(answer -> answer.partitions().stream())
                 .filter(data -> data.errorCode() == ErrorCode.NONE.code())
                 .forEach(data -> read.put(data.partitionIndex(), data));
         return read;
+    }
+
+    /** A quota empties a response. The client waits before the next attempt, or throws if that takes too long. */
+    private Optional<FetchResponse> fetchFrom(int leader, FetchRequest request) {
+        for (int attempt = 0; attempt < THROTTLED_ATTEMPTS; attempt++) {
+            var response = cluster.<FetchResponse>ask(Map.of(leader, request)).get(leader);
+            if (response == null
+                    || response.throttleTimeMs() == 0
+                    || !response.responses().isEmpty()) {
+                return Optional.ofNullable(response);
+            }
+        }
+        throw new ApiException(ErrorCode.THROTTLING_QUOTA_EXCEEDED, "A quota is used up. Try again in a moment.");
     }
 
     /** The whole batches in a response. */

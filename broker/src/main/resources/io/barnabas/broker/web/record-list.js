@@ -8,7 +8,8 @@ import {ask} from './server.js';
 /** @typedef {import('./record-choice.js').Choice} Choice */
 /** @typedef {import('./record-types.js').Page} Page */
 
-const ANOTHER_SEARCH_RUNS = 429;
+// A quota that is used up has the same status, 429, but is shown as an error.
+const ANOTHER_SEARCH_RUNS = 'Another search is running';
 const RETRY_MS = 1_000;
 
 /** The records of a topic, page by page. */
@@ -128,7 +129,7 @@ export class RecordList {
       if (!isWanted()) {
         return;
       }
-      if (answer.status !== ANOTHER_SEARCH_RUNS) {
+      if (answer.status !== 429 || !answer.message.startsWith(ANOTHER_SEARCH_RUNS)) {
         this.element.removeAttribute('aria-busy');
         this.#page = answer instanceof Error ? null : answer;
         this.#render(answer instanceof Error ? answer.message : '');

@@ -23,6 +23,7 @@ import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -33,6 +34,8 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -41,6 +44,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -213,6 +217,47 @@ class SecuredPageIT {
         assertTrue(getAs(ALICE, "/api/topics").body().contains("\"sizeBytes\":null"));
         assertTrue(getAs(ALICE, "/api/cluster").body().contains("\"restricted\":true"));
         assertTrue(getAs(ADMIN, "/api/cluster").body().contains("\"restricted\":false"));
+    }
+
+    private static void assertRecordsAreRefused(String login, String topic, int status, String word) throws Exception {
+        for (var route : ROUTES) {
+            if (route.contains("?topic=")) {
+                var answer = getAs(login, route.replace("NAME", topic));
+                assertEquals(status, answer.statusCode(), () -> route + answer.body());
+                assertTrue(answer.body().contains(word), answer::body);
+            }
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void aUsedUpQuotaIsNamedAndNotWaitedFor() throws Exception {
+        // One Fetch request of the page has fewer partitions.
+        int partitions = 33;
+        admin.createTopics(List.of(new NewTopic("large", partitions, (short) 1)))
+                .all()
+                .get();
+        try (var producer =
+                new KafkaProducer<>(broker.clientSettings(), new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < partitions; i++) {
+                producer.send(new ProducerRecord<>("large", i, null, "x".repeat(i == 0 ? 900_000 : 1)));
+            }
+        }
+        setPassword("erin", "secret");
+        admin.createAcls(List.of(acl("erin", "*", ResourceType.TOPIC, "large")))
+                .all()
+                .get();
+        var erin = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "erin"));
+        var rate = new ClientQuotaAlteration.Op("consumer_byte_rate", 1_024.0);
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(erin, List.of(rate))))
+                .all()
+                .get();
+        Wait.until(() -> getAs("erin:secret", "/api/topic?name=large").statusCode() == 200);
+        Wait.until(() -> getAs("erin:secret", "/api/record?topic=large&partition=0&offset=0")
+                        .statusCode()
+                != 200);
+        assertRecordsAreRefused("erin:secret", "large", 429, "quota");
+        assertEquals(200, getAs("erin:secret", "/api/topics").statusCode());
     }
 
     @Test

@@ -125,6 +125,11 @@ public final class Client implements AutoCloseable {
         patience.giveUpWhen(condition);
     }
 
+    /** Lets a call fail at once, with THROTTLING_QUOTA_EXCEEDED, if a quota would hold it up beyond a deadline. */
+    public void waitForQuotasUntil(Deadline deadline) {
+        patience.waitForQuotasUntil(deadline);
+    }
+
     /** Lets calls fail at once if no broker answers, as a health check should. Returns this client. */
     public Client failAtOnce() {
         var limits = patience.limits();

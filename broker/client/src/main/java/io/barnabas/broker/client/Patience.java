@@ -21,6 +21,7 @@ final class Patience {
     /** The end of the call that is running; null between calls. */
     private Deadline end;
 
+    private Deadline quotasEnd = Deadline.never();
     private Connection announced;
 
     Patience(Network network, Client.Limits limits) {
@@ -42,6 +43,10 @@ final class Patience {
 
     void giveUpWhen(BooleanSupplier condition) {
         givesUp = condition;
+    }
+
+    void waitForQuotasUntil(Deadline deadline) {
+        quotasEnd = deadline;
     }
 
     void tell(String notice) {
@@ -117,13 +122,17 @@ final class Patience {
         return !isOver();
     }
 
-    /** Begins a wait. Each test of the result waits a moment for a connection, and is false if the time is over. */
+    /**
+     * Begins a wait. Each test of the result waits a moment for a connection, and is false if the time is over. It
+     * throws if a quota would hold the connection up for too long.
+     */
     Predicate<Connection> waiting() {
         var quiet = Deadline.in(limits.responseMs() / QUIET_PART);
         return connection -> {
             if (isOver()) {
                 return false;
             }
+            refuseLongThrottle(connection);
             if (quiet.hasPassed() && !connection.equals(announced)) {
                 announced = connection;
                 int seconds = connection.throttledMs() / 1_000;
@@ -136,6 +145,18 @@ final class Patience {
             network.poll(Network.TICK_MS);
             return true;
         };
+    }
+
+    private void refuseLongThrottle(Connection connection) {
+        int throttledMs = connection.throttledMs();
+        if (throttledMs > quotasEnd.leftMs(Integer.MAX_VALUE)) {
+            // The request that waits must not be sent later.
+            connection.close();
+            throw new ApiException(
+                    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+                    "A quota is used up: the broker at " + connection.address() + " asks for a pause of "
+                            + (throttledMs + 999L) / 1_000 + " s.");
+        }
     }
 
     private boolean isOver() {
