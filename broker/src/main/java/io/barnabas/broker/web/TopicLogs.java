@@ -120,8 +120,15 @@ final class TopicLogs {
         fetchFrom(leader, request).stream()
                 .flatMap(response -> response.responses().stream())
                 .flatMap(answer -> answer.partitions().stream())
-                .filter(data -> data.errorCode() == ErrorCode.NONE.code())
-                .forEach(data -> read.put(data.partitionIndex(), data));
+                .forEach(data -> {
+                    if (data.errorCode() == ErrorCode.NONE.code()) {
+                        read.put(data.partitionIndex(), data);
+                    } else if (data.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                        throw new ApiException(
+                                ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                                "To see the records of " + topic.name() + ", you need READ on the topic.");
+                    }
+                });
         return read;
     }
 

@@ -219,6 +219,16 @@ class SecuredPageIT {
         assertTrue(getAs(ADMIN, "/api/cluster").body().contains("\"restricted\":false"));
     }
 
+    @Test
+    void aUserWhoMayOnlyDescribeATopicLearnsWhichRightIsMissing() throws Exception {
+        setPassword("dave", "secret");
+        var describe = new AccessControlEntry("User:dave", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW);
+        var topic = new ResourcePattern(ResourceType.TOPIC, "shown", PatternType.LITERAL);
+        admin.createAcls(List.of(new AclBinding(topic, describe))).all().get();
+        Wait.until(() -> getAs("dave:secret", "/api/topic?name=shown").statusCode() == 200);
+        assertRecordsAreRefused("dave:secret", "shown", 403, "READ");
+    }
+
     private static void assertRecordsAreRefused(String login, String topic, int status, String word) throws Exception {
         for (var route : ROUTES) {
             if (route.contains("?topic=")) {
