@@ -220,6 +220,7 @@ public final class WebPage implements HttpHandler {
         if (refusal.error() == ErrorCode.SECURITY_DISABLED) {
             answer.put("accepts", List.of());
         } else if (refusal.error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
+            visitors.logOut(exchange);
             answer.put("accepts", visitors.accepted());
             // After Basic, a browser shows its own dialog, which would hide the form of the page.
             boolean hasForm = exchange.getRequestHeaders().containsKey(Visitors.SESSION);

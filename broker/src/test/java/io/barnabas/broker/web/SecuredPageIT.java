@@ -306,6 +306,9 @@ class SecuredPageIT {
         assertEquals(200, statusIn(outdated));
         setPassword("carol", "second");
         assertEquals(401, statusIn(outdated));
+        setPassword("carol", "first");
+        Wait.until(() -> getAs("carol:first", "/api/topics").statusCode() == 200);
+        assertEquals(401, statusIn(outdated));
     }
 
     private static String logIn(String login) throws Exception {
