@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
@@ -22,6 +23,12 @@ final class UserCommands {
     private static final String MECHANISM = "mechanism";
     private static final String WITH_ACLS = "with-acls";
     private static final int MAX_NAME_CHARS = 255;
+    /** After these errors nothing has changed. A login may fail when a request that took effect is repeated. */
+    private static final Set<ErrorCode> REFUSALS = Set.of(
+            ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+            ErrorCode.UNACCEPTABLE_CREDENTIAL,
+            ErrorCode.UNSUPPORTED_SASL_MECHANISM,
+            ErrorCode.UNSUPPORTED_VERSION);
 
     static final List<Command> ALL = List.of(
             UserList.LIST,
@@ -106,19 +113,39 @@ final class UserCommands {
         var admin = new UserAdmin(call.client());
         var iterations = admin.mechanisms(user);
         var password = NewPassword.of(call, UserFiles.areWanted(call));
+        boolean isPrinted = password.isGenerated() && !UserFiles.areWanted(call);
         try (var files = new UserFiles()) {
             files.draft(call, user, password.text(), mechanisms);
-            for (var mechanism : mechanisms) {
-                admin.alter(new UserAdmin.Changes(user)
-                        .set(mechanism, password.text(), iterations.getOrDefault(mechanism, Scram.MIN_ITERATIONS)));
+            boolean hasChanged = false;
+            List<String> written;
+            try {
+                for (var mechanism : mechanisms) {
+                    admin.alter(new UserAdmin.Changes(user)
+                            .set(mechanism, password.text(), iterations.getOrDefault(mechanism, Scram.MIN_ITERATIONS)));
+                    hasChanged = true;
+                }
+                written = files.publish();
+            } catch (ApiException | IOException e) {
+                if (hasChanged || !(e instanceof ApiException failure && REFUSALS.contains(failure.error()))) {
+                    call.streams()
+                            .err()
+                            .println("The new password of " + user
+                                    + " may have taken effect, for some or all mechanisms."
+                                    + (isPrinted ? " It is:" : ""));
+                    files.keep().forEach(call.streams().err()::println);
+                    if (isPrinted) {
+                        call.out().println(password.text());
+                    }
+                }
+                throw e;
             }
-            if (password.isGenerated() && !UserFiles.areWanted(call)) {
+            if (isPrinted) {
                 // The password is alone on the standard output, for a pipe or a variable.
                 call.streams().err().println(done + " The password is:");
                 call.out().println(password.text());
             } else {
                 call.out().println(done);
-                files.publish().forEach(file -> call.out().println("Wrote " + file + ", which only you can read."));
+                written.forEach(file -> call.out().println("Wrote " + file + ", which only you can read."));
             }
         }
     }

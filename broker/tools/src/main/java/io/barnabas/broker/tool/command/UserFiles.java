@@ -97,6 +97,14 @@ final class UserFiles implements AutoCloseable {
         return new ArrayList<>(drafts.keySet());
     }
 
+    /** Leaves the drafts beside the files, whose old password may still be the right one. Says where they are. */
+    List<String> keep() {
+        var sentences = new ArrayList<String>();
+        drafts.forEach((name, draft) -> draft.keep()
+                .ifPresent(kept -> sentences.add(kept + " has the new password, and can replace " + name + ".")));
+        return sentences;
+    }
+
     @Override
     public void close() throws IOException {
         for (var draft : drafts.values()) {

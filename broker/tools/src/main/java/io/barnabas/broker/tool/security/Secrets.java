@@ -7,6 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /** Creates secrets, and files that only their owner can read. */
 public final class Secrets {
@@ -52,6 +53,7 @@ public final class Secrets {
     public static final class Draft implements AutoCloseable {
         private final Path temporary;
         private final Path target;
+        private boolean isKept;
 
         private Draft(Path temporary, Path target) {
             this.temporary = temporary;
@@ -62,9 +64,17 @@ public final class Secrets {
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
         }
 
+        /** Leaves the file under its temporary name, and returns that; none if it has been published. */
+        public Optional<Path> keep() {
+            isKept = true;
+            return Optional.of(temporary).filter(Files::exists);
+        }
+
         @Override
         public void close() throws IOException {
-            Files.deleteIfExists(temporary);
+            if (!isKept) {
+                Files.deleteIfExists(temporary);
+            }
         }
     }
 }

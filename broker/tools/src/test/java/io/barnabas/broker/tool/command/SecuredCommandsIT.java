@@ -21,6 +21,7 @@ import io.barnabas.broker.tool.Launcher;
 import io.barnabas.broker.tool.command.Running.Answer;
 import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.security.ClientFile;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.storage.testing.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
@@ -227,6 +228,48 @@ class SecuredCommandsIT {
         shows("acl list ann", "topic:ann");
         assertTrue(done("admin", "user remove ann --with-acls").contains("Removed: allow User:ann all topic:ann"));
         assertSays("uthentication failed", eventually("ann", "topic list", 1));
+    }
+
+    @Test
+    void aPasswordThatMayHaveTakenEffectIsNotLost() throws Exception {
+        addUser("dee");
+        var before = Files.readString(file("dee"));
+        var own = Files.createDirectory(folder.resolve("dee"));
+        var written = Files.copy(file("dee"), own.resolve("client.properties"));
+        var change = "user password dee --write-java " + written;
+
+        var refused = withErrors(change, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        assertFalse(refused.err().contains("may have"), refused::toString);
+        assertEquals(List.of(written), filesIn(own));
+
+        var printed = withErrors("user password dee --generate", ErrorCode.REQUEST_TIMED_OUT);
+        assertSays("may have taken effect", printed);
+        assertTrue(printed.out().matches("[0-9a-f]{32}\n"), printed::toString);
+
+        var half = withErrors(change, ErrorCode.NONE, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+        assertSays("may have taken effect", half);
+        assertEquals(before, Files.readString(written));
+        var draft = filesIn(own).stream()
+                .filter(file -> !file.equals(written))
+                .findFirst()
+                .orElseThrow();
+        assertSays(draft.toString(), half);
+        Files.copy(draft, file("draft"));
+        eventually("draft", "topic list", 0);
+    }
+
+    private static Answer withErrors(String command, ErrorCode... errors) throws IOException {
+        try (var proxy = new ScramErrors(broker.bootstrapServers(), List.of(errors))) {
+            var answer = new Running(proxy.address(), "", command).answer();
+            assertEquals(1, answer.code(), answer::toString);
+            return answer;
+        }
+    }
+
+    private static List<Path> filesIn(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
+            return files.toList();
+        }
     }
 
     @Test
