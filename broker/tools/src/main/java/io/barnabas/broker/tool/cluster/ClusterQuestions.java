@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,7 @@ import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResour
 import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeLogDirsRequest;
 import io.barnabas.protocol.message.DescribeLogDirsResponse;
+import io.barnabas.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
 import io.barnabas.protocol.message.ListOffsetsRequest;
@@ -156,8 +158,9 @@ final class ClusterQuestions {
         }
 
         var ends = new ConcurrentHashMap<Integer, Map<String, Long>>();
+        Set<String> stored = ConcurrentHashMap.newKeySet();
         var answers = addresses.keySet().stream()
-                .map(id -> meanwhile(() -> node(id, unfenced.contains(id), metadata.topics(), ends)))
+                .map(id -> meanwhile(() -> node(id, unfenced.contains(id), metadata.topics(), ends, stored)))
                 .toList();
 
         int controller = -1;
@@ -182,6 +185,8 @@ final class ClusterQuestions {
         }
 
         var nodes = answers.stream().map(CompletableFuture::join).toList();
+        metadata.topics().forEach(topic -> stored.remove(topic.name()));
+        refuseHidden(broker, stored);
         if (controller >= 0 && lacksMajority(voters, nodes) && stepsDown(address)) {
             controller = -1;
         }
@@ -198,6 +203,27 @@ final class ClusterQuestions {
             throw new ApiException(
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                     "The state of a cluster depends on all of its topics (topic:*).");
+        }
+    }
+
+    /**
+     * An ACL may hide single topics, but DescribeLogDirs names them. Asking for them by name tells them from topics
+     * that have just been created or deleted.
+     *
+     * @param unlisted the topics in log directories that Metadata has left out
+     */
+    private static void refuseHidden(Client broker, Set<String> unlisted) {
+        if (unlisted.isEmpty()) {
+            return;
+        }
+        for (var topic :
+                broker.metadata(unlisted.stream().sorted().toList(), false).topics()) {
+            if (topic.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                throw new ApiException(
+                        ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                        "The state of a cluster depends on all of its topics, and you may not describe " + topic.name()
+                                + ".");
+            }
         }
     }
 
@@ -226,16 +252,25 @@ final class ClusterQuestions {
         return true;
     }
 
-    /** Asks a node for its state, and adds its log end offsets to those of the others. */
+    /** Asks a node for its state, and adds its log end offsets and stored topics to those of the others. */
     private ClusterState.Node node(
-            int id, boolean isUnfenced, List<MetadataResponseTopic> topics, Map<Integer, Map<String, Long>> ends) {
+            int id,
+            boolean isUnfenced,
+            List<MetadataResponseTopic> topics,
+            Map<Integer, Map<String, Long>> ends,
+            Set<String> stored) {
         var address = addresses.get(id);
         var status = ClusterState.Status.DOWN;
         List<String> failedDirs = List.of();
         try {
             ends.put(id, logEnds(address, id, topics));
             status = isUnfenced ? ClusterState.Status.UP : ClusterState.Status.FENCED;
-            failedDirs = failedDirs(address);
+            var dirs = logDirs(address);
+            dirs.forEach(dir -> dir.topics().forEach(topic -> stored.add(topic.name())));
+            failedDirs = dirs.stream()
+                    .filter(dir -> dir.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code())
+                    .map(DescribeLogDirsResult::logDir)
+                    .toList();
         } catch (ApiException noAnswer) {
             // The node is down, although the controller may not have noticed yet.
         }
@@ -302,13 +337,10 @@ final class ClusterQuestions {
         return ends;
     }
 
-    private List<String> failedDirs(HostPort address) {
+    private List<DescribeLogDirsResult> logDirs(HostPort address) {
         try (var broker = client(address)) {
-            DescribeLogDirsResponse response = broker.ask(new DescribeLogDirsRequest().topics(List.of()));
-            return response.results().stream()
-                    .filter(dir -> dir.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code())
-                    .map(DescribeLogDirsResponse.DescribeLogDirsResult::logDir)
-                    .toList();
+            DescribeLogDirsResponse response = broker.ask(new DescribeLogDirsRequest().topics(null));
+            return response.results();
         }
     }
 

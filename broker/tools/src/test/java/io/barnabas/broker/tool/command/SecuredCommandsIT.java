@@ -186,6 +186,11 @@ class SecuredCommandsIT {
         assertSays("all of its topics", status("guest"));
         done("admin", "acl allow guest describe,describe-configs topic:*");
         await().atMost(Running.PATIENCE).untilAsserted(() -> assertSays("DESCRIBE on the cluster", status("guest")));
+        done("admin", "acl allow guest describe cluster");
+        await().atMost(Running.PATIENCE).until(() -> status("guest").code() == 0);
+        done("admin", "acl deny guest describe topic:seen");
+        eventually("guest", "topic describe seen", 1);
+        assertSays("may not describe seen", status("guest"));
     }
 
     @Test
