@@ -113,6 +113,8 @@ class LauncherIT {
             assertAnswer(0, "1\n", sh(dir, "ls -d Jos* | wc -l | grep -x 1"));
             assertAnswer(
                     0, "up, controller", sh(dir, enter + "LC_ALL=C \"$0\" cluster status --wait --data ./cluster"));
+            var forOther = "echo security.protocol=SSL > other; BARNABAS_COMMAND_CONFIG=other ";
+            assertAnswer(0, "up, controller", sh(dir, enter + forOther + "\"$0\" cluster status --data ./cluster"));
             assertAnswer(0, "GROUP ", sh(dir, enter + "\"$0\" group rebalances --server 127.0.0.1:" + port));
             assertAnswer(
                     1,

@@ -87,10 +87,8 @@ public final class ClusterTool {
         if (servers.isEmpty()) {
             var cluster = local(options, call);
             if (name.isEmpty() || options.has("--data") || !cluster.nodes().isEmpty()) {
-                // The variable may be meant for another cluster.
-                boolean usesOwnFile = !options.has(CONFIG) && Files.exists(cluster.adminFile());
-                var file = usesOwnFile ? Optional.of(cluster.adminFile().toString()) : name;
-                return localStatus(status, cluster, clientFile(file, call), call);
+                var file = options.has(CONFIG) ? clientFile(name, call) : fileFor(cluster, name, call);
+                return localStatus(status, cluster, file, call);
             }
         }
         var file = clientFile(name, call);
@@ -103,6 +101,15 @@ public final class ClusterTool {
             return status.show(
                     () -> new ClusterQuestions(Map.of(), security, id -> null, call.err()::println).ask(bootstrap));
         }
+    }
+
+    /** The variable may be meant for another cluster. */
+    private static ClientFile fileFor(LocalCluster cluster, Optional<String> variable, Invocation call) {
+        if (Files.exists(cluster.adminFile())) {
+            return clientFile(Optional.of(cluster.adminFile().toString()), call);
+        }
+        var file = clientFile(variable, call);
+        return cluster.speaks(file.protocol()) ? file : ClientFile.NONE;
     }
 
     private static int localStatus(ClusterStatus status, LocalCluster cluster, ClientFile file, Invocation call)

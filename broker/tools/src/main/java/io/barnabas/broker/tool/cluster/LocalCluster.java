@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -137,20 +138,31 @@ record LocalCluster(Path home) {
         var addresses = new TreeMap<Integer, HostPort>();
         for (int id : nodes()) {
             var settings = settings(id);
-            var protocols = settings.list("listener.security.protocol.map");
-            var listeners = settings.list("listeners").stream()
-                    .filter(listener ->
-                            !settings.list("controller.listener.names").contains(name(listener)))
-                    .toList();
-            listeners.stream()
-                    .filter(listener ->
-                            name(listener).equals(protocol) || protocols.contains(name(listener) + ":" + protocol))
-                    .findFirst()
-                    .or(() -> listeners.stream().findFirst())
+            listenerWith(protocol, settings)
+                    .or(() -> clientListeners(settings).findFirst())
                     .ifPresent(listener ->
                             addresses.put(id, Addresses.parse(listener, 0).get(0)));
         }
         return addresses;
+    }
+
+    /** Whether a node has a listener for clients with this security protocol. */
+    boolean speaks(String protocol) {
+        return nodes().stream()
+                .anyMatch(id -> listenerWith(protocol, settings(id)).isPresent());
+    }
+
+    private static Optional<String> listenerWith(String protocol, NodeSettings settings) {
+        var protocols = settings.list("listener.security.protocol.map");
+        return clientListeners(settings)
+                .filter(listener ->
+                        name(listener).equals(protocol) || protocols.contains(name(listener) + ":" + protocol))
+                .findFirst();
+    }
+
+    private static Stream<String> clientListeners(NodeSettings settings) {
+        return settings.list("listeners").stream()
+                .filter(listener -> !settings.list("controller.listener.names").contains(name(listener)));
     }
 
     /** The addresses of the listeners without security, or else of the first ones, with commas between them. */
