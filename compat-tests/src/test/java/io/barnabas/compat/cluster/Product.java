@@ -242,7 +242,8 @@ public enum Product {
                 .filter(this::needs)
                 .filter(jar -> keepsLog || !jar.contains(LOGGER))
                 // A class archive covers the first entries. They must be jars, and the same with and without a log.
-                .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar") || entry.contains(LOGGER)))
+                .sorted(Comparator.comparing((String entry) -> !entry.endsWith(".jar"))
+                        .thenComparing(entry -> entry.contains(LOGGER)))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 }
