@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,11 +20,9 @@ import io.barnabas.compat.cluster.Product;
  * broker, without its JIT threads unless the name says otherwise.
  */
 public final class Bench {
-    private static final int LATENCY_ROUNDS = 3;
+    private static final int FRESH_ROUNDS = 3;
     private static final int FETCH_PASSES = 4;
-    /** The JDK's ciphers are slow until its second compiler has reached them. */
-    private static final int TLS_WARM_UPS = 3;
-
+    private static final int WARM_UP_LIMIT_S = 180;
     private static final int TRAFFIC_S = 10;
     private static final int TRANSACTIONS_S = 5;
     /** A strong reference. Without it, the logger could be collected and lose its level. */
@@ -33,6 +32,7 @@ public final class Bench {
 
     private final int rounds;
     private final double scale;
+    private final WarmUp warmUp;
     private final List<String> wanted;
     private final Product baseline =
             System.getProperty("barnabas.other.home") == null ? Product.APACHE_KAFKA : Product.OTHER_BUILD;
@@ -43,10 +43,11 @@ public final class Bench {
         this.rounds = rounds;
         this.scale = scale;
         this.wanted = wanted;
+        warmUp = new WarmUp(Duration.ofSeconds(scaled(WARM_UP_LIMIT_S)));
     }
 
     /**
-     * Arguments: {@code [--rounds N] [--quick] [--against DIR] [NAME...]}. Only measurements whose names begin with one
+     * Arguments: {@code [--rounds N] [--quick] [--tuned] [--against DIR] [NAME...]}. Only measurements whose names begin with one
      * of the NAMEs are run.
      */
     public static void main(String... arguments) throws Exception {
@@ -57,6 +58,7 @@ public final class Bench {
             switch (arguments[i]) {
                 case "--rounds" -> rounds = Integer.parseInt(arguments[++i]);
                 case "--quick" -> scale = 0.2;
+                case "--tuned" -> System.setProperty(BenchSettings.TUNED, "true");
                 case "--against" -> System.setProperty("barnabas.other.home", arguments[++i]);
                 case "all" -> {}
                 default -> wanted.add(arguments[i]);
@@ -88,7 +90,7 @@ public final class Bench {
             loaded(loads, joins);
         }
         overTls();
-        var ofAcls = new ManyAcls(home, rounds, scale).run(this::isWanted);
+        var ofAcls = new ManyAcls(home, rounds, scale, warmUp).run(this::isWanted);
         clusters();
         fresh("cold-start", FreshStart::coldStart, 1);
         fresh("idle", FreshStart::idle, 0);
@@ -97,7 +99,7 @@ public final class Bench {
         fresh("partitions-5000", FreshStart::fiveThousandPartitions, 0);
         fresh("restart", Restart::afterKill, 0);
         fresh("failover", Failover::run, 0);
-        fresh("catch-up", CatchUp::coldData, 0);
+        fresh("catch-up", (product, folder, into) -> CatchUp.coldData(product, folder, into, warmUp), 0);
         System.out.println();
         Stream.of(figures, ofAcls).filter(some -> !some.isEmpty()).forEach(some -> System.out.print(some.table()));
         var file = Files.createDirectories(Path.of(System.getProperty("bench.results", "target/bench")))
@@ -119,7 +121,10 @@ public final class Bench {
             loads.add(RawProduce.forced(partitions, scaled(36_000)));
             loads.add(RawProduce.forcedAgainstUnforced(partitions, scaled(60_000)));
         }
+        loads.add(RawProduce.spread(1_000, scaled(100_000)));
         loads.add(new RawFetch("fetch", FETCH_PASSES));
+        loads.add(new WideFetch("fetch-6x1024k", 1024, 10, 4 * scale));
+        loads.add(new WideFetch("fetch-6x16k", 16, 10, scale));
         loads.add(new OffsetCommit(scaled(60_000)));
         loads.add(new Transactions(scaled(TRANSACTIONS_S)));
         loads.add(GroupTraffic.classic(scaled(TRAFFIC_S)));
@@ -139,13 +144,13 @@ public final class Bench {
         return (int) (count * scale);
     }
 
-    /** Runs loads on both brokers in turn; one is idle while the other works. The first round is a warm-up. */
+    /** Runs loads on both brokers in turn; one is idle while the other works. */
     private void loaded(List<Load> loads, List<GroupJoin> joins) throws Exception {
         try (var other = Contender.started(baseline, home.resolve("other"));
                 var ours = Contender.started(Product.BARNABAS, home.resolve("barnabas"))) {
             var contenders = List.of(other, ours);
             for (var load : loads) {
-                measure(load, contenders, 1);
+                measure(load, contenders);
             }
             for (var join : joins) {
                 joined(join, contenders);
@@ -177,7 +182,7 @@ public final class Bench {
         try (var other = Contender.started(baseline, home.resolve("other-tls"), tls);
                 var ours = Contender.started(Product.BARNABAS, home.resolve("barnabas-tls"), tls)) {
             for (var load : loads) {
-                measure(load, List.of(other, ours), TLS_WARM_UPS);
+                measure(load, List.of(other, ours));
             }
         }
     }
@@ -200,32 +205,33 @@ public final class Bench {
                 contender.start();
             }
             for (var load : loads) {
-                measure(load, contenders, 1);
+                measure(load, contenders);
             }
             latency("cluster-latency", contenders);
         }
     }
 
-    private void measure(Load load, List<Contender> contenders, int warmUps) throws Exception {
+    private void measure(Load load, List<Contender> contenders) throws Exception {
         for (var contender : contenders) {
-            load.prepare(contender);
-            for (int i = 0; i < warmUps; i++) {
-                load.run(contender);
-            }
+            warmUp.run(load, contender, figures);
         }
         for (int round = 0; round < rounds; round++) {
-            for (var contender : inTurn(contenders, round)) {
-                measure(load, contender);
-            }
+            var turns = inTurn(contenders, round);
+            measure(load, turns.get(0));
+            var work = measure(load, turns.get(1));
+            BackedMemory.touch();
+            load.floorCpuS(home)
+                    .ifPresent(cpuS -> figures.addFloor(load.name() + ", " + work.unit().cpu, work.cost(cpuS)));
         }
         for (var contender : contenders) {
             load.finish(contender);
+            Growth.deleteTopic(load, contender);
         }
     }
 
     /** Every other round begins with the other broker. Compared with itself, the second of a pair needed 7 % more CPU. */
-    private static List<Contender> inTurn(List<Contender> contenders, int round) {
-        return round % 2 == 0 ? contenders : List.of(contenders.get(1), contenders.get(0));
+    private static <T> List<T> inTurn(List<T> pair, int round) {
+        return round % 2 == 0 ? pair : List.of(pair.get(1), pair.get(0));
     }
 
     private void latency(String name, List<Contender> contenders) throws Exception {
@@ -233,9 +239,9 @@ public final class Bench {
             return;
         }
         for (var contender : contenders) {
-            Latency.prepare(contender);
+            Latency.prepare(contender, warmUp);
         }
-        for (int round = 0; round < Math.min(rounds, LATENCY_ROUNDS); round++) {
+        for (int round = 0; round < rounds; round++) {
             for (var contender : inTurn(contenders, round)) {
                 Latency.run(name, contender, figures);
             }
@@ -247,28 +253,24 @@ public final class Bench {
             join.prepare(contender);
         }
         for (int round = 0; round < rounds; round++) {
-            for (var contender : contenders) {
+            for (var contender : inTurn(contenders, round)) {
                 join.run(contender, figures);
             }
         }
     }
 
-    private void measure(Load load, Contender contender) throws Exception {
+    private Load.Work measure(Load load, Contender contender) throws Exception {
         BackedMemory.touch();
         double before = contender.cpu().withoutJitS();
         var work = load.run(contender);
         double cpuS = contender.cpu().withoutJitS() - before;
         var unit = work.unit();
-        figures.add(load.name() + ", " + unit.cpu, contender.product(), cpuS * unit.perSecond / work.count());
+        figures.add(load.name() + ", " + unit.cpu, contender.product(), work.cost(cpuS));
         figures.add(load.name() + ", " + unit.rate, contender.product(), work.count() / work.seconds());
         System.out.printf(
                 "%s %s: %.3f %s, %.3f %s%n",
-                load.name(),
-                contender.product(),
-                cpuS * unit.perSecond / work.count(),
-                unit.cpu,
-                work.count() / work.seconds(),
-                unit.rate);
+                load.name(), contender.product(), work.cost(cpuS), unit.cpu, work.count() / work.seconds(), unit.rate);
+        return work;
     }
 
     /** Starts a broker with an empty directory for every measurement. */
@@ -276,9 +278,9 @@ public final class Bench {
         if (!isWanted(name)) {
             return;
         }
-        int times = Math.min(rounds, LATENCY_ROUNDS);
+        int times = Math.min(rounds, FRESH_ROUNDS);
         for (int round = -warmUps; round < times; round++) {
-            for (var product : List.of(baseline, Product.BARNABAS)) {
+            for (var product : inTurn(List.of(baseline, Product.BARNABAS), round)) {
                 measurement.run(
                         product,
                         home.resolve(name + "-" + product + "-" + round),

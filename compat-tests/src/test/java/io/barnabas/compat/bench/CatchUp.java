@@ -16,13 +16,13 @@ final class CatchUp {
 
     private CatchUp() {}
 
-    static void coldData(Product product, Path home, Figures figures) throws Exception {
+    static void coldData(Product product, Path home, Figures figures, WarmUp warmUp) throws Exception {
         try (var contender = Contender.started(product, home)) {
             Topics.create(contender, TOPIC, PARTITIONS);
             RawProduce.filling(TOPIC, PARTITIONS, REQUESTS).run(contender);
             // Write the records to the disk now, so that this does not affect the measurement.
             ColdReader.forgetPages(contender.dataDir(), TOPIC);
-            Latency.prepare(contender);
+            Latency.prepare(contender, warmUp);
             Latency.run("no catch-up", contender, figures);
             var reader = ColdReader.start(contender, TOPIC, PARTITIONS, 256L * REQUESTS);
             Latency.run("catch-up", contender, figures);

@@ -1,10 +1,15 @@
 package io.barnabas.compat.bench;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
@@ -18,6 +23,7 @@ final class Contender implements AutoCloseable {
     private static final String STEADY_JIT = "-XX:-UseDynamicNumberOfCompilerThreads";
 
     private static final int CLUSTER_NODES = 3;
+    private static final String GC_LOG = "gc.log";
 
     private final List<ChildBroker> nodes;
 
@@ -52,7 +58,7 @@ final class Contender implements AutoCloseable {
     /** Formats and configures a broker without starting it. */
     static Contender prepared(Product product, Path home) throws IOException {
         // This delay is the default of both products. Other tests set it to 0.
-        var overrides = Map.of("num.partitions", "6", "group.initial.rebalance.delay.ms", "3000");
+        var overrides = BenchSettings.with(Map.of("group.initial.rebalance.delay.ms", "3000"));
         return new Contender(List.of(new ChildBroker(product, home, overrides, jvmOptions(product))));
     }
 
@@ -61,12 +67,16 @@ final class Contender implements AutoCloseable {
      * acknowledged when at least two of them have it.
      */
     static Contender preparedCluster(Product product, Path home) throws IOException {
-        var overrides = Map.of("num.partitions", "6", "default.replication.factor", "3", "min.insync.replicas", "2");
+        var overrides = BenchSettings.with(Map.of("default.replication.factor", "3", "min.insync.replicas", "2"));
         return new Contender(ChildBroker.cluster(product, home, CLUSTER_NODES, overrides, jvmOptions(product)));
     }
 
     private static List<String> jvmOptions(Product product) {
-        return product == Product.APACHE_KAFKA ? List.of("-Xms1G", STEADY_JIT) : List.of(STEADY_JIT);
+        var options = new ArrayList<>(List.of(STEADY_JIT, "-Xlog:gc:file=" + GC_LOG + "::filecount=0"));
+        if (product == Product.APACHE_KAFKA) {
+            options.addAll(BenchSettings.kafkasHeap());
+        }
+        return options;
     }
 
     static Contender started(Product product, Path home) throws IOException {
@@ -92,6 +102,37 @@ final class Contender implements AutoCloseable {
     /** The data directory of the first node. */
     Path dataDir() {
         return nodes.get(0).dataDir();
+    }
+
+    /** The size of the files of all nodes. */
+    long storedBytes() {
+        return nodes.stream().mapToLong(node -> bytes(node.dataDir().toFile())).sum();
+    }
+
+    /** Unlike {@link Files#walk}, this does not fail if the broker deletes a file meanwhile. */
+    private static long bytes(File file) {
+        var children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(Contender::bytes).sum();
+    }
+
+    /** Whether any node has a folder of this topic, also one that waits for its deletion. */
+    boolean stores(String topic) {
+        return nodes.stream()
+                .flatMap(node -> Stream.of(node.dataDir().toFile().list()))
+                .anyMatch(name -> name.matches(Pattern.quote(topic) + "-\\d+(\\..*)?"));
+    }
+
+    /** How often the collectors of all nodes have stopped them so far. */
+    long pauses() throws IOException {
+        long pauses = 0;
+        for (var node : nodes) {
+            try (var lines = Files.lines(node.output().resolveSibling(GC_LOG))) {
+                pauses += lines.filter(line -> line.contains(" Pause ")).count();
+            }
+        }
+        return pauses;
     }
 
     Product product() {

@@ -2,18 +2,21 @@ package io.barnabas.compat.bench;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.barnabas.compat.cluster.Product;
 
-/** Collects one value per figure, product and round, and prints medians and their ratio. */
+/** Collects one value per figure, product and round, and prints medians, their ratio and its spread. */
 final class Figures {
     private final Map<String, Map<Product, List<Double>>> values = new LinkedHashMap<>();
+    private final Map<String, List<Double>> floors = new HashMap<>();
     private final Product baseline;
     private final String title;
 
@@ -35,6 +38,11 @@ final class Figures {
                 .add(value);
     }
 
+    /** Adds the value that the {@link Floor} has for a figure. */
+    void addFloor(String figure, double value) {
+        floors.computeIfAbsent(figure, key -> new ArrayList<>()).add(value);
+    }
+
     static double median(List<Double> values) {
         var sorted = values.stream().sorted().toList();
         int middle = sorted.size() / 2;
@@ -47,17 +55,43 @@ final class Figures {
 
     /** Returns one line per figure, in the order in which they were added. */
     String table() {
-        var text = new StringBuilder(
-                String.format(Locale.ROOT, "%-62s %12s %12s %8s%n", "figure", title, "Barnabas", "ratio"));
+        var text = new StringBuilder(String.format(
+                Locale.ROOT,
+                "%-76s %11s %11s %6s %14s %9s%n",
+                "figure",
+                title,
+                "Barnabas",
+                "ratio",
+                "in the rounds",
+                "floor"));
         values.forEach((figure, of) -> {
             if (of.size() == 2) {
-                double other = median(of.get(baseline));
-                double ours = median(of.get(Product.BARNABAS));
-                text.append(
-                        String.format(Locale.ROOT, "%-62s %12.3f %12.3f %8.3f%n", figure, other, ours, ours / other));
+                var other = of.get(baseline);
+                var ours = of.get(Product.BARNABAS);
+                text.append(String.format(
+                        Locale.ROOT,
+                        "%-76s %11.3f %11.3f %6.2f %14s %9s%n",
+                        figure,
+                        median(other),
+                        median(ours),
+                        median(ours) / median(other),
+                        spread(other, ours),
+                        floors.containsKey(figure)
+                                ? String.format(Locale.ROOT, "%.3f", median(floors.get(figure)))
+                                : ""));
             }
         });
         return text.toString();
+    }
+
+    /** The lowest and the highest ratio of one round. */
+    private static String spread(List<Double> other, List<Double> ours) {
+        var ratios = IntStream.range(0, Math.min(other.size(), ours.size()))
+                .mapToDouble(round -> ours.get(round) / other.get(round))
+                .summaryStatistics();
+        return ratios.getCount() < 2
+                ? ""
+                : String.format(Locale.ROOT, "%.2f to %.2f", ratios.getMin(), ratios.getMax());
     }
 
     ObjectNode json() {
@@ -68,6 +102,9 @@ final class Figures {
                 var array = node.putArray(product.name());
                 rounds.forEach(array::add);
             });
+            if (floors.containsKey(figure)) {
+                floors.get(figure).forEach(node.putArray("FLOOR")::add);
+            }
         });
         return root;
     }

@@ -1,5 +1,6 @@
 package io.barnabas.compat.bench;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -13,18 +14,23 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 final class Latency {
     private static final int PER_SECOND = 1_000;
+    private static final int WARM_UP_PER_SECOND = 20_000;
     private static final int SECONDS = 10;
     private static final String TOPIC = "latency";
 
     private Latency() {}
 
-    static void prepare(Contender contender) throws Exception {
+    /** At the measured rate, a broker would need many minutes to get warm. */
+    static void prepare(Contender contender, WarmUp warmUp) throws Exception {
         Topics.create(contender, TOPIC, 1);
-        measure(contender);
+        warmUp.repeat(TOPIC, contender, () -> measure(contender, WARM_UP_PER_SECOND, WARM_UP_PER_SECOND));
+        measure(contender, PER_SECOND, PER_SECOND);
     }
 
-    static void run(String name, Contender contender, Figures figures) {
-        var nanos = measure(contender);
+    static void run(String name, Contender contender, Figures figures) throws IOException {
+        long pauses = contender.pauses();
+        var nanos = measure(contender, PER_SECOND, PER_SECOND * SECONDS);
+        figures.add(name + ", collector pauses in " + SECONDS + " s", contender.product(), contender.pauses() - pauses);
         Arrays.sort(nanos);
         figures.add(name + ", p50, ms", contender.product(), at(nanos, 0.5));
         figures.add(name + ", p99, ms", contender.product(), at(nanos, 0.99));
@@ -35,15 +41,14 @@ final class Latency {
         return sorted[(int) Math.min(sorted.length - 1, Math.ceil(part * sorted.length) - 1)] / 1e6;
     }
 
-    private static long[] measure(Contender contender) {
-        int count = PER_SECOND * SECONDS;
+    private static long[] measure(Contender contender, int perSecond, int count) {
         var nanos = new AtomicLongArray(count);
         try (var producer = Clients.producer(contender, Map.of("linger.ms", 0, "acks", "all"))) {
             var value = Payload.text(1024, 1);
             producer.partitionsFor(TOPIC);
             long begin = System.nanoTime();
             for (int i = 0; i < count; i++) {
-                long dueNanos = begin + i * (1_000_000_000L / PER_SECOND);
+                long dueNanos = begin + i * (1_000_000_000L / perSecond);
                 for (long wait = dueNanos - System.nanoTime(); wait > 0; wait = dueNanos - System.nanoTime()) {
                     LockSupport.parkNanos(wait);
                 }

@@ -1,5 +1,8 @@
 package io.barnabas.compat.bench;
 
+import java.nio.file.Path;
+import java.util.OptionalDouble;
+
 /** A load that runs repeatedly on both brokers in turn. */
 interface Load {
     /** The beginning of the names of its figures. Also selects the load on the command line. */
@@ -11,6 +14,11 @@ interface Load {
     /** Runs the load once. */
     Work run(Contender contender) throws Exception;
 
+    /** The CPU time of a plain loop that moves the bytes of one run; empty if the load is not about bytes. */
+    default OptionalDouble floorCpuS(Path folder) throws Exception {
+        return OptionalDouble.empty();
+    }
+
     /** Called once after all rounds. This is not measured. */
     default void finish(Contender contender) throws Exception {}
 
@@ -20,7 +28,12 @@ interface Load {
      * @param count number of {@code unit}s
      * @param unit the unit by which the broker's CPU time is divided
      */
-    record Work(double count, Unit unit, double seconds) {}
+    record Work(double count, Unit unit, double seconds) {
+        /** CPU time in the unit's terms. */
+        double cost(double cpuS) {
+            return cpuS * unit.perSecond / count;
+        }
+    }
 
     /** The units in which CPU time is reported. */
     enum Unit {

@@ -22,12 +22,11 @@ import org.apache.kafka.common.resource.ResourceType;
  * Measures what 10,000 ACLs cost, by comparing three brokers of this build: with all of them, with only the one that
  * the load needs, and without an authorizer. The requests are the smallest, so that the check weighs most.
  */
-record ManyAcls(Path home, int rounds, double scale) {
+record ManyAcls(Path home, int rounds, double scale, WarmUp warmUp) {
     private static final String NAME = "acls-10000";
     private static final int ACLS = 10_000;
     private static final int ACLS_PER_REQUEST = 1_000;
     private static final int REQUESTS = 500_000;
-    private static final int WARM_UPS = 2;
     /** The client is no super user. The cluster has no ACLs and is therefore open; the topics of the load are not. */
     private static final Map<String, String> WITH_AUTHORIZER = Map.of(
             "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
@@ -59,9 +58,7 @@ record ManyAcls(Path home, int rounds, double scale) {
     private void measure(Load load, List<Contender> contenders, Figures figures) throws Exception {
         for (var contender : contenders) {
             load.prepare(contender);
-            for (int i = 0; i < WARM_UPS; i++) {
-                load.run(contender);
-            }
+            warmUp.repeat(load.name(), contender, () -> load.run(contender));
         }
         for (int round = 0; round < rounds; round++) {
             var micros = new double[contenders.size()];
@@ -91,7 +88,7 @@ record ManyAcls(Path home, int rounds, double scale) {
         BackedMemory.touch();
         double before = contender.cpu().withoutJitS();
         var work = load.run(contender);
-        return (contender.cpu().withoutJitS() - before) * work.unit().perSecond / work.count();
+        return work.cost(contender.cpu().withoutJitS() - before);
     }
 
     private static void create(Contender contender, int count) throws Exception {

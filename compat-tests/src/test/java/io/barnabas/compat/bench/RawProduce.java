@@ -1,7 +1,9 @@
 package io.barnabas.compat.bench;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.OptionalDouble;
 
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.common.compress.Compression;
@@ -83,6 +85,11 @@ final class RawProduce implements Load {
         };
     }
 
+    /** Sends single records of 1 KiB to each of many partitions in turn. */
+    static RawProduce spread(int partitions, int requests) {
+        return new RawProduce("produce-spread-" + partitions, 1, 1024, requests, 2, partitions, 5, Map.of());
+    }
+
     /** Fills an existing topic. */
     static RawProduce filling(String topic, int partitions, int requests) {
         return new RawProduce(topic, 256, 1024, requests, 2, partitions, 5, Map.of());
@@ -114,6 +121,15 @@ final class RawProduce implements Load {
         double seconds = RawConnection.inParallel(
                 connections, connection -> send(contender, connection, requests / connections));
         return new Work(requests, Unit.REQUEST, seconds);
+    }
+
+    @Override
+    public OptionalDouble floorCpuS(Path folder) throws Exception {
+        // The loop neither waits for the disk nor has many files.
+        return configs.isEmpty() && partitions == connections
+                ? OptionalDouble.of(
+                        Floor.appending(folder, batch(records, recordBytes).sizeInBytes(), requests))
+                : OptionalDouble.empty();
     }
 
     /** Each connection sends requests for its share of the partitions in turn. */

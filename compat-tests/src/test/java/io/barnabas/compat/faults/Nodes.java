@@ -99,7 +99,8 @@ final class Nodes implements AutoCloseable {
             await(topic + " on " + node, Duration.ofSeconds(60), () -> {
                 try (var probe = Probe.connect(node, Node.PORT).orElse(null)) {
                     boolean knows = probe != null
-                            && probe.partitions().stream().anyMatch(known -> known.topic().equals(topic));
+                            && probe.partitions().stream()
+                                    .anyMatch(known -> known.topic().equals(topic));
                     return knows ? Optional.empty() : Optional.of("missing");
                 }
             });
