@@ -250,7 +250,7 @@ class SecuredPageIT {
         try (var producer =
                 new KafkaProducer<>(broker.clientSettings(), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < partitions; i++) {
-                producer.send(new ProducerRecord<>("large", i, null, "x".repeat(i == 0 ? 900_000 : 1)));
+                var unused = producer.send(new ProducerRecord<>("large", i, null, "x".repeat(i == 0 ? 900_000 : 1)));
             }
         }
         setPassword("erin", "secret");

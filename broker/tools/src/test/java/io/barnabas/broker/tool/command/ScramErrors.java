@@ -47,24 +47,28 @@ final class ScramErrors implements AutoCloseable {
             acceptNext();
             while (true) {
                 var request = frame(client);
-                node.getOutputStream().write(request.array());
+                node.getOutputStream().write(request);
                 var response = frame(node);
-                if (request.getShort(Integer.BYTES) == ApiKey.ALTER_USER_SCRAM_CREDENTIALS.id()) {
-                    response.putShort(
-                            USER_POSITION + response.get(USER_POSITION),
-                            errors.remove().code());
+                if (ByteBuffer.wrap(request).getShort(Integer.BYTES) == ApiKey.ALTER_USER_SCRAM_CREDENTIALS.id()) {
+                    ByteBuffer.wrap(response)
+                            .putShort(
+                                    USER_POSITION + response[USER_POSITION],
+                                    errors.remove().code());
                 }
-                client.getOutputStream().write(response.array());
+                client.getOutputStream().write(response);
             }
         } catch (IOException e) {
             // The command or the test has closed its socket.
         }
     }
 
-    private static ByteBuffer frame(Socket from) throws IOException {
+    private static byte[] frame(Socket from) throws IOException {
         var in = new DataInputStream(from.getInputStream());
         int size = in.readInt();
-        return ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(in.readNBytes(size));
+        return ByteBuffer.allocate(Integer.BYTES + size)
+                .putInt(size)
+                .put(in.readNBytes(size))
+                .array();
     }
 
     @Override
