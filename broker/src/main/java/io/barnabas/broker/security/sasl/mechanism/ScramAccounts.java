@@ -1,5 +1,6 @@
 package io.barnabas.broker.security.sasl.mechanism;
 
+import java.util.HexFormat;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -33,7 +34,7 @@ final class ScramAccounts {
      * Stands in for the id of an era until the cluster has one. A user's keys must not: the salts would then let anybody
      * guess that user's password offline.
      */
-    private static final String SECRET_OF_PROCESS = Uuid.random().toString();
+    private static final String SECRET_OF_PROCESS = HexFormat.of().formatHex(Scram.newSalt());
 
     private final Scram scram;
     private final TokenSecret tokenSecret;
