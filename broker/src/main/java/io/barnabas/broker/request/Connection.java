@@ -26,6 +26,8 @@ public final class Connection {
     private volatile Runnable whenOfNode = () -> {};
     /** Null until an authorizer needs it. */
     private volatile Host host;
+    /** Null until an authorizer needs it. */
+    private volatile RecentRights recentRights;
 
     private Runnable whenClosed;
     private boolean closed;
@@ -58,6 +60,13 @@ public final class Connection {
             host = new Host(clientAddress);
         }
         return host;
+    }
+
+    public RecentRights recentRights() {
+        if (recentRights == null) {
+            recentRights = new RecentRights();
+        }
+        return recentRights;
     }
 
     public Principal principal() {

@@ -36,7 +36,7 @@ final class AclAuthorizer implements Authorizer {
         this.audit = audit;
         boolean allowsWithoutAcl = Boolean.parseBoolean(
                 config.text("allow.everyone.if.no.acl.found").orElse("").trim());
-        current = new Snapshot(Rules.of(superUsers(config), allowsWithoutAcl));
+        current = new Snapshot(Rules.of(superUsers(config), allowsWithoutAcl), 0);
         ofAnonymousNodes = allowsWithoutAcl && config.isController() && !config.isSingleVoter()
                 ? ifPlaintext(config, config.controllerListenerNames().get(0))
                 : null;
@@ -68,7 +68,7 @@ final class AclAuthorizer implements Authorizer {
             addTo(removed, change.before().acls().byId().get(id));
             addTo(added, change.after().acls().byId().get(id));
         }
-        current = new Snapshot(current.rules.changed(removed, added));
+        current = new Snapshot(current.rules.changed(removed, added), current.version + 1);
     }
 
     private static void addTo(List<Rule> rules, Acl acl) {
@@ -123,10 +123,18 @@ final class AclAuthorizer implements Authorizer {
         return current;
     }
 
-    private record Snapshot(Rules rules) implements Authorizer {
+    /** @param version counts the changes of the rules */
+    private record Snapshot(Rules rules, long version) implements Authorizer {
         Decision decide(RequestContext context, Operation operation, ResourceType type, String name) {
-            return rules.decide(
-                    context.principal().text(), context.connection().host(), operation.code(), type.code(), name);
+            var principal = context.principal();
+            var recent = context.connection().recentRights();
+            var decision = recent.find(version, principal, operation, type, name);
+            if (decision == null) {
+                decision = rules.decide(
+                        principal.text(), context.connection().host(), operation.code(), type.code(), name);
+                recent.note(version, principal, operation, type, name, decision);
+            }
+            return decision;
         }
 
         @Override

@@ -121,6 +121,26 @@ class AclsTest {
     }
 
     @Test
+    void aConnectionKeepsNoRightBeyondItsAcl() {
+        acls.loaded();
+        add("alice", "t", ALLOW);
+        var alice = of("alice");
+        assertTrue(alice.allows(Operation.READ, ResourceType.TOPIC, "t"));
+        assertFalse(alice.allows(Operation.WRITE, ResourceType.TOPIC, "t"));
+        assertFalse(alice.allows(Operation.READ, ResourceType.GROUP, "t"));
+        for (char other = 'A'; other <= 'Z'; other++) {
+            assertFalse(alice.allows(Operation.READ, ResourceType.TOPIC, String.valueOf(other)));
+        }
+        alice.connection().authenticatedAs(Principal.ANONYMOUS);
+        assertFalse(alice.allows(Operation.READ, ResourceType.TOPIC, "t"));
+
+        var again = of("alice");
+        assertTrue(again.allows(Operation.READ, ResourceType.TOPIC, "t"));
+        add("alice", "t", DENY);
+        assertFalse(again.allows(Operation.READ, ResourceType.TOPIC, "t"));
+    }
+
+    @Test
     void aSnapshotReplacesTheAcls() {
         acls.loaded();
         var empty = image;

@@ -1,8 +1,8 @@
 package io.barnabas.broker.security.sasl.mechanism;
 
-import java.util.HexFormat;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +14,6 @@ import io.barnabas.broker.request.Principal.Proof;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataImage;
-import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
