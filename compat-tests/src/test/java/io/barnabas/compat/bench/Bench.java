@@ -20,7 +20,6 @@ import io.barnabas.compat.cluster.Product;
  * broker, without its JIT threads unless the name says otherwise.
  */
 public final class Bench {
-    private static final int FRESH_ROUNDS = 3;
     private static final int FETCH_PASSES = 4;
     private static final int WARM_UP_LIMIT_S = 180;
     private static final int TRAFFIC_S = 10;
@@ -278,8 +277,7 @@ public final class Bench {
         if (!isWanted(name)) {
             return;
         }
-        int times = Math.min(rounds, FRESH_ROUNDS);
-        for (int round = -warmUps; round < times; round++) {
+        for (int round = -warmUps; round < rounds; round++) {
             for (var product : inTurn(List.of(baseline, Product.BARNABAS), round)) {
                 measurement.run(
                         product,

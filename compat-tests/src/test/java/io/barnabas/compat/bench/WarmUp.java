@@ -4,14 +4,16 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Repeats a load until the broker's compiler is quiet. Kafka needs a minute or more for that, and until then it costs
+ * Repeats a load until the broker's compiler is quiet. Until then, Kafka costs
  * several times as much CPU and has ten times the latency.
  */
 record WarmUp(Duration limit) {
     /** The compiler's share of the broker's CPU time. */
     private static final double QUIET = 0.1;
-    /** The compiler works in bursts, so a shorter time may look quiet by chance. */
+
     private static final Duration WINDOW = Duration.ofSeconds(5);
+    /** The compiler works in bursts, so one window may look quiet by chance. */
+    private static final int QUIET_WINDOWS = 3;
 
     /** One run of a load. */
     @FunctionalInterface
@@ -38,15 +40,17 @@ record WarmUp(Duration limit) {
     void repeat(String name, Contender contender, Run run) throws Exception {
         long beganNanos = System.nanoTime();
         double share;
+        int quiet = 0;
         do {
             share = compilersShare(contender, run);
-        } while (share >= QUIET && System.nanoTime() - beganNanos < limit.toNanos());
+            quiet = share < QUIET ? quiet + 1 : 0;
+        } while (quiet < QUIET_WINDOWS && System.nanoTime() - beganNanos < limit.toNanos());
         System.out.printf(
                 Locale.ROOT,
                 "%s %s: %s after %.0f s, with %.0f %% of the CPU in the compiler%n",
                 name,
                 contender.product(),
-                share < QUIET ? "warm" : "NOT WARM",
+                quiet == QUIET_WINDOWS ? "warm" : "NOT WARM",
                 (System.nanoTime() - beganNanos) / 1e9,
                 100 * share);
     }
