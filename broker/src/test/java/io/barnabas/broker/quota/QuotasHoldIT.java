@@ -181,8 +181,9 @@ class QuotasHoldIT {
 
     private static KafkaConsumer<byte[], byte[]> consumer(String clientId) {
         var settings = broker.clientSettings();
-        settings.putAll(Map.of(
-                "client.id", clientId, "auto.offset.reset", "earliest", "max.partition.fetch.bytes", 5 * RECORD_BYTES));
+        settings.putAll(Map.of("client.id", clientId, "auto.offset.reset", "earliest"));
+        // Four batches with their headers. A part of a fifth would count for the quota, but bring no record.
+        settings.put("max.partition.fetch.bytes", 4 * (RECORD_BYTES + 100));
         return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
