@@ -470,7 +470,9 @@ class AclsIT {
                         .map(ApiKey::id)
                         .toList(),
                 ofNodes.stream().map(ApiMessage::apiKey).sorted().toList());
-        for (var operation : EnumSet.complementOf(EnumSet.of(Operation.CLUSTER_ACTION))) {
+        var others = EnumSet.range(Operation.READ, Operation.TWO_PHASE_COMMIT);
+        others.remove(Operation.CLUSTER_ACTION);
+        for (var operation : others) {
             allow("operator", operation, ResourceType.CLUSTER, CLUSTER);
         }
         allow("node", Operation.CLUSTER_ACTION, ResourceType.CLUSTER, CLUSTER);
