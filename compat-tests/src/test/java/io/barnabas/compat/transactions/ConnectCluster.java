@@ -254,6 +254,9 @@ final class ConnectCluster implements AutoCloseable {
                     "org.apache.kafka.connect.file.FileStreamSourceConnector",
                     "exactly.once.support",
                     "required",
+                    // After a full batch, the connector keeps the rest of its buffer until the file grows again.
+                    "batch.size",
+                    Integer.toString(Integer.MAX_VALUE),
                     "file",
                     file.toString(),
                     "topic",
