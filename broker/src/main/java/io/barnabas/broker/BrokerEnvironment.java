@@ -8,6 +8,7 @@ import java.util.function.IntFunction;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.job.Jobs;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.time.Timer;
@@ -21,14 +22,11 @@ import io.barnabas.storage.runtime.Threads;
  * of it and run a whole broker in one thread, without sockets. Any thread may call every method.
  */
 public interface BrokerEnvironment extends AutoCloseable {
-    /** Runs the tasks of the workers: on the calling thread if that is an I/O thread, else on any I/O thread. */
-    Executor ioThreads();
+    /** Runs the workers on the calling thread, if that is an I/O thread and has time for them. */
+    Jobs ioThreads();
 
-    /** The number of workers that share the partitions. */
-    int workerCount();
-
-    /** Runs writes that may wait for an fsync. */
-    Executor flushThreads();
+    /** Creates the threads that may wait for one disk. They are closed with this object. */
+    Executor diskThreads(String name);
 
     /** Runs reads that may wait for the disk. */
     Executor readThreads();

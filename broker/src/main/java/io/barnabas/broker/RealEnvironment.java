@@ -12,6 +12,8 @@ import io.barnabas.broker.admin.IdleThreads;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.config.ThreadCounts;
+import io.barnabas.broker.job.Jobs;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
 import io.barnabas.broker.network.IoThreads;
@@ -37,17 +39,16 @@ import org.slf4j.LoggerFactory;
 /** The threads, sockets and disks of this machine. */
 final class RealEnvironment implements BrokerEnvironment {
     private static final Logger LOG = LoggerFactory.getLogger(RealEnvironment.class);
-    private static final int READ_THREADS = 2;
 
-    private final int cores = Math.max(1, Runtime.getRuntime().availableProcessors());
+    private final ThreadCounts threadCounts;
     private final Telemetry telemetry;
     private final ConnectionLimits limits;
     private final Disk disk = new RealDisk();
     private final WheelTimer timer = new WheelTimer();
-    private final DaemonThreads flushThreads = new DaemonThreads("flush", cores);
-    private final DaemonThreads readThreads = new DaemonThreads("read", READ_THREADS);
-    private final IoThreads ioThreads = new IoThreads("io", cores);
-    private final LoopProbe probe = new LoopProbe(ioThreads);
+    private final StartedParts diskThreads = new StartedParts();
+    private final Executor readThreads;
+    private final IoThreads ioThreads;
+    private final LoopProbe probe;
     private final NetworkServer network;
     private final BoundListeners listeners;
     private final PeerSettings peerSettings;
@@ -56,6 +57,10 @@ final class RealEnvironment implements BrokerEnvironment {
     RealEnvironment(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry, NodeSecurity security) {
         this.telemetry = telemetry;
         this.limits = limits;
+        threadCounts = ThreadCounts.of(config, Runtime.getRuntime().availableProcessors());
+        readThreads = diskThreads("read");
+        ioThreads = new IoThreads("io", threadCounts.network());
+        probe = new LoopProbe(ioThreads);
         limits.interBrokerListener(
                 config.interBrokerListenerName(), config.brokerListeners().size() == 1);
         network = new NetworkServer(ioThreads, BoundListeners.settings(config), limits, security.guards());
@@ -82,18 +87,13 @@ final class RealEnvironment implements BrokerEnvironment {
     }
 
     @Override
-    public Executor ioThreads() {
+    public Jobs ioThreads() {
         return ioThreads;
     }
 
     @Override
-    public int workerCount() {
-        return 2 * cores;
-    }
-
-    @Override
-    public Executor flushThreads() {
-        return flushThreads;
+    public Executor diskThreads(String name) {
+        return diskThreads.add(new DaemonThreads(name, threadCounts.disk()));
     }
 
     @Override
@@ -140,7 +140,7 @@ final class RealEnvironment implements BrokerEnvironment {
     public void serve(HandlerRegistry handlers, int logFilesToOpen) {
         limits.connectionsByDescriptors(Descriptors.forConnections(logFilesToOpen));
         network.serve(handlers, new FailureLog(), telemetry);
-        telemetry.source(new IdleThreads(ioThreads::cpuNanos, cores, Clock.SYSTEM::nanoTime));
+        telemetry.source(new IdleThreads(ioThreads::cpuNanos, threadCounts.network(), Clock.SYSTEM::nanoTime));
     }
 
     @Override
@@ -168,8 +168,7 @@ final class RealEnvironment implements BrokerEnvironment {
         peers.close();
         StartedParts.close(network);
         StartedParts.close(ioThreads);
-        StartedParts.close(readThreads);
-        StartedParts.close(flushThreads);
+        diskThreads.close();
         StartedParts.close(timer);
     }
 }

@@ -63,7 +63,12 @@ final class ReplicasPart {
         var environment = context.environment();
         var timer = environment.timer();
         var workers = new Workers(
-                environment.workerCount(), environment.ioThreads(), environment.flushThreads(), logs::newGroupCommit);
+                logs,
+                environment.ioThreads(),
+                environment::diskThreads,
+                timer,
+                environment.clock(),
+                context.telemetry());
         leaderThrottle = new ReplicationThrottle(environment.clock());
         replication = started.add(new ReplicaFetchers(
                 ReplicaFetchSettings.of(config, context.brokerEpoch()),

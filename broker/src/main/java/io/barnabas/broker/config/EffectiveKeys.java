@@ -129,6 +129,8 @@ public final class EffectiveKeys {
             "metadata.log.max.snapshot.interval.ms",
             "min.insync.replicas",
             "node.id",
+            "num.io.threads",
+            "num.network.threads",
             "num.partitions",
             "num.recovery.threads.per.data.dir",
             "num.replica.alter.log.dirs.threads",
@@ -286,6 +288,8 @@ public final class EffectiveKeys {
     private static final Set<String> READ_AT_START = Set.of(
             "listener.security.protocol.map",
             "listeners",
+            "num.io.threads",
+            "num.network.threads",
             "num.recovery.threads.per.data.dir",
             "producer.id.expiration.ms",
             "transaction.partition.verification.enable");

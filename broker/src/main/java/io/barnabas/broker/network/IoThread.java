@@ -1,24 +1,22 @@
 package io.barnabas.broker.network;
 
-import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
 
 /** A thread {@code io-n}, which knows its own event loop. */
 final class IoThread extends FastThreadLocalThread {
-    private EventExecutor loop;
+    private IoLoop loop;
 
     IoThread(Runnable target, String name) {
         super(target, name);
         setDaemon(true);
     }
 
-    /** Called on this thread, once. */
-    void loop(EventExecutor loop) {
+    /** Called on this thread, before it runs any task. */
+    void loop(IoLoop loop) {
         this.loop = loop;
     }
 
-    /** Null on a thread that has no loop yet. */
-    EventExecutor loop() {
+    IoLoop loop() {
         return loop;
     }
 }

@@ -8,12 +8,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.barnabas.broker.job.Job;
+import io.barnabas.broker.job.Jobs;
 import io.barnabas.protocol.NativeLibraries;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -24,18 +27,18 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.EventExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads {@code io-n} of a broker, and {@code controller-io-n} of a controller. Each runs its connections and, as
- * an {@link Executor}, the worker tasks that its connections post. They use native epoll where the platform has it, otherwise NIO.
+ * The threads {@code io-n} of a broker, and {@code controller-io-n} of a controller. Each runs its connections and
+ * the jobs that they cause. They use native epoll where the platform has it, otherwise NIO.
  */
-public final class IoThreads implements Executor, AutoCloseable {
+public final class IoThreads implements Jobs, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IoThreads.class);
 
     private final MultiThreadIoEventLoopGroup group;
+    private final StallWatch watch;
     private final boolean epoll = Epoll.isAvailable();
     private final ByteBufAllocator buffers;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
@@ -55,10 +58,10 @@ public final class IoThreads implements Executor, AutoCloseable {
             return thread;
         };
         buffers = pooled(count);
-        group = new MultiThreadIoEventLoopGroup(count, factory, handlers);
-        for (EventExecutor loop : group) {
-            loop.execute(() -> ((IoThread) Thread.currentThread()).loop(loop));
-        }
+        watch = new StallWatch(name);
+        group = new Loops(count, factory, handlers, watch);
+        // Start the threads now, and not with the first client.
+        group.forEach(loop -> loop.execute(() -> {}));
     }
 
     /**
@@ -75,16 +78,13 @@ public final class IoThreads implements Executor, AutoCloseable {
         }
     }
 
-    /**
-     * Runs the task on the event loop of the calling thread, after the current I/O events. If the caller is no I/O
-     * thread, any of the loops runs it.
-     */
+    /** Only a thread of this group runs the job itself. That of a controller must be free for votes and heartbeats. */
     @Override
-    public void execute(Runnable task) {
-        if (Thread.currentThread() instanceof IoThread io && io.loop() != null) {
-            io.loop().execute(task);
+    public void execute(Job job) {
+        if (Thread.currentThread() instanceof IoThread io && io.loop().parent() == group) {
+            io.loop().add(job);
         } else {
-            group.next().execute(task);
+            job.runElsewhere();
         }
     }
 
@@ -134,5 +134,21 @@ public final class IoThreads implements Executor, AutoCloseable {
     @Override
     public void close() {
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(6, TimeUnit.SECONDS);
+        watch.close();
+    }
+
+    private static final class Loops extends MultiThreadIoEventLoopGroup {
+        private Loops(int count, ThreadFactory threads, IoHandlerFactory handlers, StallWatch watch) {
+            super(count, threads, handlers, watch);
+        }
+
+        /** The constructor of the superclass calls this, so the watch cannot come from a field. */
+        @Override
+        protected IoEventLoop newChild(Executor threads, IoHandlerFactory handlers, Object... arguments) {
+            var watch = (StallWatch) arguments[0];
+            var loop = new IoLoop(this, threads, handlers, watch);
+            watch.add(loop);
+            return loop;
+        }
     }
 }

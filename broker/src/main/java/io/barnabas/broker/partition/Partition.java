@@ -16,7 +16,6 @@ import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AbandonedRecords;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
-import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.PartitionLog;
@@ -279,36 +278,50 @@ public final class Partition {
         }
     }
 
-    /** Whether an fsync may follow each write ({@code durability=fsync}, {@code flush.messages}). */
-    boolean forcesWrites() {
-        var config = log.config();
-        return config.durability() == Durability.FSYNC || config.flushMessages() != Long.MAX_VALUE;
+    /** Whether {@link #writeStaged} may wait for an fsync ({@code flush.messages}). */
+    boolean flushesWrites() {
+        return log.config().flushMessages() != Long.MAX_VALUE;
     }
 
     /**
      * Worker only, at the end of a drain. Writes the staged records. An unexpected exception takes the log directory
      * offline, too, because nobody knows which records it then holds.
      *
-     * @return whether {@code durable} must run before {@link #commitWritten}
+     * @return whether {@link #addTo} and its commit must come before {@link #commitWritten}
      */
-    boolean writeStaged(GroupCommit durable) {
+    boolean writeStaged() {
         touched = false;
+        write(() -> {
+            log.writeStaged(clock.nowMs());
+            return log.awaitsJournal() ? Written.BUT_NOT_JOURNALED : Written.WHOLLY;
+        });
+        return written == Written.BUT_NOT_JOURNALED;
+    }
+
+    /** Worker only. Adds the written records to the next fsync of the journal. */
+    void addTo(GroupCommit durable) {
+        if (written == Written.BUT_NOT_JOURNALED) {
+            write(() -> {
+                durable.add(log);
+                return Written.FOR_THE_JOURNAL;
+            });
+        }
+    }
+
+    private interface Write {
+        Written make() throws StorageException;
+    }
+
+    private void write(Write write) {
         written = Written.NOT;
         try {
-            log.writeStaged(clock.nowMs());
-            if (log.awaitsJournal()) {
-                durable.add(log);
-                written = Written.FOR_THE_JOURNAL;
-                return true;
-            }
-            written = Written.WHOLLY;
+            written = write.make();
         } catch (StorageException e) {
             LOG.debug("Cannot write to {}", this, e);
         } catch (RuntimeException | Error e) {
             LOG.error("Records could not be written to {}", this, e);
             log.directory().fail("Cannot write to " + this, e);
         }
-        return false;
     }
 
     /**
@@ -582,6 +595,7 @@ public final class Partition {
             var next = order.move.source() == log ? order.move.swap(clock.nowMs()) : null;
             if (next != null) {
                 log = next;
+                worker.writesTo(next.directory());
             }
             order.answer.swapped(next != null);
         } catch (StorageException | RuntimeException | Error e) {
@@ -786,6 +800,7 @@ public final class Partition {
 
     private enum Written {
         NOT,
+        BUT_NOT_JOURNALED,
         FOR_THE_JOURNAL,
         WHOLLY
     }

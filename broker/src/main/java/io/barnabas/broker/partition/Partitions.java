@@ -126,7 +126,7 @@ public final class Partitions {
     /** Gives a replica this leadership and configuration. The replica is created if it does not exist. */
     public void createOrUpdate(TopicIdPartition id, Leadership leadership, LogConfig config, int minInsyncReplicas) {
         var order = new Order(id, leadership, config, minInsyncReplicas);
-        workers.ownerOf(order.name()).execute(() -> carryOut(order));
+        workers.change(order.name(), () -> carryOut(order));
     }
 
     private record Order(TopicIdPartition id, Leadership leadership, LogConfig config, int minInsyncReplicas) {
@@ -172,6 +172,7 @@ public final class Partitions {
                     logs.clock(),
                     replication,
                     order.minInsyncReplicas());
+            partition.worker().writesTo(log.directory());
             online.put(name, partition);
             notCreated.remove(name);
             ofNewLogs.accept(log);
@@ -219,7 +220,7 @@ public final class Partitions {
     public void putAsideStrays() {
         for (var log : List.copyOf(logs.logs())) {
             var name = log.partition();
-            workers.ownerOf(name).execute(() -> {
+            workers.change(name, () -> {
                 if (online.containsKey(name) || offline.contains(name)) {
                     return;
                 }
@@ -267,7 +268,7 @@ public final class Partitions {
 
     /** Changes the configuration of a replica. */
     public void reconfigure(TopicPartition name, LogConfig config, int minInsyncReplicas) {
-        workers.ownerOf(name).execute(() -> {
+        workers.change(name, () -> {
             notCreated.computeIfPresent(name, (key, order) -> order.with(config, minInsyncReplicas));
             var partition = online.get(name);
             if (partition != null) {
@@ -309,7 +310,7 @@ public final class Partitions {
     }
 
     private void remove(TopicPartition name, Runnable removeLog) {
-        workers.ownerOf(name).execute(() -> {
+        workers.change(name, () -> {
             var partition = online.remove(name);
             boolean wasOffline = offline.remove(name);
             notCreated.remove(name);

@@ -3,47 +3,54 @@ package io.barnabas.broker.partition;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
+import io.barnabas.broker.job.Job;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.store.GroupCommit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes all changes to the partitions that are hashed to it. It runs one task at a time, in the order in which they
- * were posted, but not always on the same thread. If an I/O thread posts a task to an idle worker, the same thread also
+ * Makes all changes to one partition. It runs one task at a time, in the order in which they were posted, but not
+ * always on the same thread. If an I/O thread posts a task to an idle worker whose work is short, the same thread also
  * runs it. A produce request then needs no hand-off, and all requests that this thread reads in one turn are appended
- * together.
+ * together. Otherwise a thread of the partition's log directory runs it.
  *
- * <p>When all waiting tasks have run (a "drain"), the worker writes every changed log once, flushes it if that is due,
- * and completes the waiting responses. If a topic requires an fsync ({@code durability=fsync}, {@code flush.messages}),
- * another thread does this last step, and the I/O thread continues with other work. Requests that arrive meanwhile
- * share the next fsync. See decisions/0001.
+ * <p>When all waiting tasks have run (a "drain"), the worker writes the log once, flushes it if that is due, and
+ * completes the waiting responses. Requests that arrive meanwhile share the next write. See decisions/0001.
  */
 public final class Worker implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
     private static final Task RUNNING = new Task(() -> {});
+    /** A drain counts at most this long, so that one pause of the collector is soon forgotten. */
+    private static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
-    private final int index;
-    private final Executor threads;
-    private final Executor forcing;
+    private final TopicPartition name;
+    private final Workers workers;
+    private final Drain drain = new Drain();
     /** The task posted last; null if no task is posted or running. */
     private final AtomicReference<Task> newest = new AtomicReference<>();
 
-    private final GroupCommit journals;
-    private final ArrayList<Partition> touched = new ArrayList<>();
+    /** There are two if a replica was deleted and created again in one drain. */
+    private final ArrayList<Partition> touched = new ArrayList<>(0);
     /** Actions that may wait for a disk. They run once the drain is committed. */
     private final ArrayList<Runnable> last = new ArrayList<>(0);
 
+    private volatile Lane lane;
     private volatile Thread owner;
+    /** A moving average of the drains, without their wait for the journal. */
+    private long expectedNanos;
 
-    Worker(int index, Executor threads, Executor forcing, GroupCommit journals) {
-        this.index = index;
-        this.threads = threads;
-        this.forcing = forcing;
-        this.journals = journals;
+    private long beganNanos;
+
+    Worker(TopicPartition name, Workers workers, Lane lane) {
+        this.name = name;
+        this.workers = workers;
+        this.lane = lane;
     }
 
     /** Posts a task; it runs after those posted before. Any thread; never blocks. */
@@ -56,7 +63,7 @@ public final class Worker implements Executor {
             posted.older = before;
         } while (!newest.compareAndSet(before, posted));
         if (before == null) {
-            threads.execute(this::drain);
+            workers.jobs().execute(drain);
         }
     }
 
@@ -72,6 +79,11 @@ public final class Worker implements Executor {
         }
     }
 
+    /** Owner only. From now on, the threads of this directory do what the I/O threads do not. */
+    void writesTo(LogDirectory directory) {
+        lane = workers.laneOf(directory);
+    }
+
     /** Owner only. Notes that a partition has staged appends, which must be written at the end of the drain. */
     void touch(Partition partition) {
         touched.add(partition);
@@ -82,46 +94,21 @@ public final class Worker implements Executor {
         last.add(action);
     }
 
-    private void drain() {
+    private void runTasks() {
         owner = Thread.currentThread();
-        Task batch = inOrder(newest.getAndSet(RUNNING));
-        for (Task task = batch; task != null; task = task.older) {
+        beganNanos = workers.nanoTime();
+        for (Task task = inOrder(newest.getAndSet(RUNNING)); task != null; task = task.older) {
             run(task.action);
         }
-        if (mayForce()) {
-            owner = null;
-            commitElsewhere();
-        } else {
-            commit();
-        }
     }
 
-    /** Commits on this thread if no other thread accepts the task. Otherwise all posted tasks would wait forever. */
-    private void commitElsewhere() {
-        var begun = new AtomicBoolean();
-        Runnable once = () -> {
-            if (begun.compareAndSet(false, true)) {
-                commit();
-            }
-        };
-        try {
-            forcing.execute(once);
-        } catch (RuntimeException | Error e) {
-            LOG.error("{}: the flush threads accept no tasks, so a network thread waits for the disk instead", this, e);
-            once.run();
-        }
-    }
-
-    private boolean mayForce() {
-        if (!last.isEmpty()) {
-            return true;
-        }
+    private boolean mustWait() {
         for (int i = 0; i < touched.size(); i++) {
-            if (touched.get(i).forcesWrites()) {
+            if (touched.get(i).flushesWrites()) {
                 return true;
             }
         }
-        return false;
+        return !last.isEmpty();
     }
 
     private void commit() {
@@ -130,23 +117,13 @@ public final class Worker implements Executor {
         for (int i = 0; i < touched.size(); i++) {
             awaitsJournal |= write(touched.get(i));
         }
+        long tookNanos = workers.nanoTime() - beganNanos;
+        expectedNanos = (expectedNanos + Math.min(tookNanos, LONGEST_NANOS)) / 2;
         if (awaitsJournal) {
-            var durable = makeDurable();
-            for (int i = 0; i < touched.size(); i++) {
-                var partition = touched.get(i);
-                run(() -> partition.commitWritten(durable));
-            }
-        }
-        touched.clear();
-        if (!last.isEmpty()) {
-            last.forEach(this::run);
-            last.clear();
-        }
-        owner = null;
-        if (!newest.compareAndSet(RUNNING, null)) {
-            // More tasks were posted meanwhile. The next drain is posted as a new task, so that the thread can read and
-            // answer its connections in between.
-            threads.execute(this::drain);
+            owner = null;
+            lane.journal(this);
+        } else {
+            end();
         }
     }
 
@@ -156,23 +133,58 @@ public final class Worker implements Executor {
      */
     private boolean write(Partition partition) {
         try {
-            if (partition.writeStaged(journals)) {
+            if (partition.writeStaged()) {
                 return true;
             }
             partition.commitWritten(Set.of());
         } catch (RuntimeException | Error e) {
-            LOG.error("{}: the appends to {} were not committed because of an unexpected failure", this, partition, e);
+            LOG.error("The appends to {} were not committed because of an unexpected failure", partition, e);
         }
         return false;
     }
 
-    /** Returns the log directories whose journaled records are now on stable storage. */
-    private Set<LogDirectory> makeDurable() {
-        try {
-            return journals.run();
-        } catch (RuntimeException | Error e) {
-            LOG.error("{}: records could not be made durable because of an unexpected failure", this, e);
-            return Set.of();
+    /** Called by the lane for a worker that waits for the journal. */
+    void addTo(GroupCommit commit) {
+        owner = Thread.currentThread();
+        forEachTouched(partition -> partition.addTo(commit));
+        owner = null;
+    }
+
+    /**
+     * Called by the lane after {@link #addTo}.
+     *
+     * @param durable the log directories whose journaled records are now on stable storage
+     */
+    void journaled(Set<LogDirectory> durable) {
+        owner = Thread.currentThread();
+        forEachTouched(partition -> partition.commitWritten(durable));
+        if (last.isEmpty()) {
+            end();
+        } else {
+            // The other workers of this fsync must not wait for them.
+            owner = null;
+            lane.execute(name, this::end);
+        }
+    }
+
+    private void forEachTouched(Consumer<Partition> step) {
+        for (int i = 0; i < touched.size(); i++) {
+            var partition = touched.get(i);
+            run(() -> step.accept(partition));
+        }
+    }
+
+    private void end() {
+        owner = Thread.currentThread();
+        touched.clear();
+        if (!last.isEmpty()) {
+            last.forEach(this::run);
+            last.clear();
+        }
+        owner = null;
+        if (!newest.compareAndSet(RUNNING, null)) {
+            // More tasks were posted meanwhile. They get a drain of their own, so that others have their turn.
+            workers.jobs().execute(drain);
         }
     }
 
@@ -180,7 +192,7 @@ public final class Worker implements Executor {
         try {
             action.run();
         } catch (RuntimeException | Error e) {
-            LOG.error("{}: a task failed unexpectedly", this, e);
+            LOG.error("A task of {} failed unexpectedly", this, e);
         }
     }
 
@@ -198,7 +210,38 @@ public final class Worker implements Executor {
 
     @Override
     public String toString() {
-        return "worker-" + index;
+        return "the worker of " + name;
+    }
+
+    private final class Drain implements Job {
+        @Override
+        public long expectedNanos() {
+            return lane.isSlow() ? Long.MAX_VALUE : expectedNanos;
+        }
+
+        @Override
+        public void run() {
+            runTasks();
+            if (mustWait()) {
+                owner = null;
+                lane.execute(name, Worker.this::commit);
+            } else {
+                commit();
+            }
+        }
+
+        @Override
+        public void runElsewhere() {
+            lane.execute(name, () -> {
+                runTasks();
+                commit();
+            });
+        }
+
+        @Override
+        public Runnable stalls() {
+            return lane.stalls(name);
+        }
     }
 
     private static final class Task {

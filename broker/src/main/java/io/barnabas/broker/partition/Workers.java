@@ -1,55 +1,109 @@
 package io.barnabas.broker.partition;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
+import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.storage.store.GroupCommit;
+import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.store.LogStore;
 
-/** The fixed set of workers. Every partition belongs to the same worker until the broker stops. Immutable. */
+/** One worker for each partition, and the threads that run them. Any thread. */
 public final class Workers {
-    private final List<Worker> workers = new ArrayList<>();
+    private final Jobs jobs;
+    private final Clock clock;
+    private final Settling settling;
+    private final Map<LogDirectory, Lane> lanes = new HashMap<>();
+    /** For workers that have no log yet. */
+    private final Lane withoutLog;
 
     /**
-     * @param threads runs drains: on the calling thread if it is an I/O thread, else on any I/O thread
-     * @param forcing runs commits that may wait for an fsync
-     * @param commits creates one instance for each worker
+     * A worker lasts as long as anything can post to it. So the late tasks of a deleted replica never run beside those
+     * of a new one with the same name.
      */
-    public Workers(int count, Executor threads, Executor forcing, Supplier<GroupCommit> commits) {
-        for (int i = 0; i < count; i++) {
-            workers.add(new Worker(i, threads, forcing, commits.get()));
+    private final ConcurrentMap<TopicPartition, Known> known = new ConcurrentHashMap<>();
+
+    private final ReferenceQueue<Worker> unused = new ReferenceQueue<>();
+
+    /** @param pools creates threads that may wait for a disk, with this name */
+    public Workers(
+            LogStore logs, Jobs jobs, Function<String, Executor> pools, Timer timer, Clock clock, Telemetry telemetry) {
+        this.jobs = jobs;
+        this.clock = clock;
+        settling = new Settling(timer);
+        for (var directory : logs.directories()) {
+            var writes = new SlowWrites(directory.toString(), clock, timer, telemetry);
+            lanes.put(directory, new Lane(pools.apply("disk-" + lanes.size()), writes, logs.newGroupCommit()));
         }
+        // The metrics have real directories only.
+        var ofAny = new SlowWrites("of a new replica", clock, timer, new Telemetry());
+        withoutLog = new Lane(pools.apply("new-logs"), ofAny, logs.newGroupCommit());
     }
 
     /** The worker that owns, or will own, this partition. */
     public Worker ownerOf(TopicPartition partition) {
-        int hash = partition.topic().hashCode() * 31 + partition.partition();
-        return workers.get(Math.floorMod(hash, workers.size()));
-    }
-
-    /**
-     * Completes once every worker has run all tasks that were posted to it before this call. It completes on the thread
-     * of a worker, and stages complete in the order of the calls.
-     */
-    public CompletionStage<Void> settled() {
-        var settled = new CompletableFuture<Void>();
-        var busy = new AtomicInteger(workers.size());
-        for (var worker : workers) {
-            worker.execute(() -> {
-                if (busy.decrementAndGet() == 0) {
-                    settled.complete(null);
-                }
-            });
+        while (true) {
+            var before = known.get(partition);
+            var worker = before == null ? null : before.get();
+            if (worker != null) {
+                return worker;
+            }
+            forgetUnused();
+            worker = new Worker(partition, this, withoutLog);
+            var entry = new Known(partition, worker, unused);
+            if (before == null
+                    ? known.putIfAbsent(partition, entry) == null
+                    : known.replace(partition, before, entry)) {
+                return worker;
+            }
         }
-        return settled;
     }
 
-    public List<Worker> all() {
-        return List.copyOf(workers);
+    private void forgetUnused() {
+        for (Reference<?> gone = unused.poll(); gone != null; gone = unused.poll()) {
+            known.remove(((Known) gone).partition, gone);
+        }
+    }
+
+    /** Posts a change of a replica, for which {@link #settled} waits. */
+    void change(TopicPartition partition, Runnable change) {
+        ownerOf(partition).execute(settling.counting(change));
+    }
+
+    /** Completes once all changes that were posted before this call have run, or if the rest of them is stuck. */
+    public CompletionStage<Void> settled() {
+        return settling.settled();
+    }
+
+    Jobs jobs() {
+        return jobs;
+    }
+
+    long nanoTime() {
+        return clock.nanoTime();
+    }
+
+    Lane laneOf(LogDirectory directory) {
+        return lanes.get(directory);
+    }
+
+    private static final class Known extends WeakReference<Worker> {
+        private final TopicPartition partition;
+
+        private Known(TopicPartition partition, Worker worker, ReferenceQueue<Worker> unused) {
+            super(worker, unused);
+            this.partition = partition;
+        }
     }
 }

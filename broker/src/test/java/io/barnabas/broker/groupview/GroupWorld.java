@@ -20,6 +20,7 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -60,7 +61,7 @@ final class GroupWorld implements AutoCloseable {
                 LogStoreConfig.builder(List.of(logDir), 1, "cluster").build(),
                 new RealDisk(),
                 System::currentTimeMillis);
-        workers = new Workers(OFFSETS_PARTITIONS, threads, threads, logs::newGroupCommit);
+        workers = TestWorkers.of(logs, threads);
         partitions = new Partitions(workers, logs, new Telemetry());
         var config = BrokerConfig.of(Map.of(
                 "process.roles", "broker,controller",

@@ -19,7 +19,7 @@ class LoopProbeTest {
             var hangs = new CountDownLatch(1);
             var goOn = new CountDownLatch(1);
             var name = new String[1];
-            threads.execute(() -> {
+            threads.group().execute(() -> {
                 name[0] = Thread.currentThread().getName();
                 hangs.countDown();
                 try {

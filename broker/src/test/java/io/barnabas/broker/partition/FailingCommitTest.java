@@ -13,6 +13,7 @@ import java.util.function.BiPredicate;
 
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
+import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
@@ -61,7 +62,7 @@ class FailingCommitTest {
     void open() {
         logs = LogStore.open(
                 LogStoreConfig.builder(List.of(logDir), 1, "cluster").build(), disk(), System::currentTimeMillis);
-        var workers = new Workers(1, threads::add, task -> forcing.execute(task), logs::newGroupCommit);
+        var workers = TestWorkers.of(logs, threads::add, task -> forcing.execute(task));
         partitions = new Partitions(workers, logs, new Telemetry());
     }
 

@@ -1,5 +1,6 @@
 package io.barnabas.broker.partition;
 
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.barnabas.broker.testing.TestWorkers;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.storage.file.RealDisk;
+import io.barnabas.storage.store.LogStore;
+import io.barnabas.storage.store.LogStoreConfig;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,8 +25,23 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class WorkerTest {
+    private static final TopicPartition NAME = new TopicPartition("t", 0);
+
     private final ArrayDeque<Runnable> drains = new ArrayDeque<>();
-    private final Worker worker = new Worker(0, drains::add, Runnable::run, null);
+    private LogStore logs;
+    private Worker worker;
+
+    @BeforeEach
+    void open(@TempDir Path logDir) {
+        logs = LogStore.open(
+                LogStoreConfig.builder(List.of(logDir), 1, "cluster").build(), new RealDisk(), () -> 0);
+        worker = TestWorkers.of(logs, drains::add).ownerOf(NAME);
+    }
+
+    @AfterEach
+    void close() {
+        logs.close();
+    }
 
     @Test
     void tasksOfOneTurnRunInOneDrainInOrder() {
@@ -71,7 +95,7 @@ class WorkerTest {
         int tasks = 20_000;
         var pool = Executors.newFixedThreadPool(posters);
         try {
-            var shared = new Worker(1, pool, pool, null);
+            var shared = TestWorkers.of(logs, pool).ownerOf(NAME);
             var inside = new AtomicInteger();
             var overlaps = new AtomicInteger();
             int[] unguarded = new int[1];

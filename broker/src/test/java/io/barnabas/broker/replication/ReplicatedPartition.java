@@ -29,7 +29,6 @@ import io.barnabas.broker.handler.data.NearestReplicas;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.Authorizer;
@@ -38,6 +37,7 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.ReusedBuffer;
+import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -264,7 +264,7 @@ final class ReplicatedPartition implements AutoCloseable {
             this.epoch = id * 10;
             logs = LogStore.open(
                     LogStoreConfig.builder(List.of(logDir), id, "cluster").build(), disk(), clock);
-            var workers = new Workers(1, task -> post(0, task), task -> post(0, task), logs::newGroupCommit);
+            var workers = TestWorkers.of(logs, task -> post(0, task));
             Timer timer = (delayMs, task) -> {
                 var cancelled = new boolean[1];
                 post(delayMs, () -> {

@@ -14,6 +14,7 @@ import io.barnabas.broker.BrokerEnvironment;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
+import io.barnabas.broker.job.Jobs;
 import io.barnabas.broker.network.SimulatedListener;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -32,7 +33,6 @@ final class SimulatedProcess implements BrokerEnvironment {
     private static final long MAX_HANDOFF_NS = 60_000;
     private static final long MAX_DISK_NS = 3_000_000;
     private static final long MAX_SLOW_DISK_NS = 1_000_000_000;
-    private static final int WORKERS = 3;
     private static final int PORT = 9092;
     private static final String HOST = "broker";
 
@@ -168,17 +168,12 @@ final class SimulatedProcess implements BrokerEnvironment {
     }
 
     @Override
-    public Executor ioThreads() {
+    public Jobs ioThreads() {
         return this::soon;
     }
 
     @Override
-    public int workerCount() {
-        return WORKERS;
-    }
-
-    @Override
-    public Executor flushThreads() {
+    public Executor diskThreads(String name) {
         return task -> soon(maxDiskNs, task);
     }
 

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.RealDisk;
@@ -29,7 +28,7 @@ public final class HandRunPartitions implements AutoCloseable {
 
     public HandRunPartitions(List<Path> logDirs, Disk disk) {
         logs = LogStore.open(LogStoreConfig.builder(logDirs, 1, "cluster").build(), disk, System::currentTimeMillis);
-        partitions = new Partitions(new Workers(1, threads::add, threads::add, logs::newGroupCommit), logs, telemetry);
+        partitions = new Partitions(TestWorkers.of(logs, threads::add), logs, telemetry);
     }
 
     public Partitions partitions() {

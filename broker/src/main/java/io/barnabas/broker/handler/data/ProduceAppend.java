@@ -51,7 +51,7 @@ final class ProduceAppend implements Runnable, Completion {
         transaction = itsTransaction;
     }
 
-    /** Must not throw, because the same task then runs the other appends of the request. */
+    /** Must not throw, because the request would get no response. */
     @Override
     public void run() {
         if (transaction == null) {

@@ -1,15 +1,11 @@
 package io.barnabas.broker.handler.data;
 
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.partition.Worker;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
@@ -68,24 +64,16 @@ final class ProduceCall {
         return part;
     }
 
-    /** Posts the appends to the workers that own the partitions, as one task for each worker. */
+    /** Posts the appends to the workers of their partitions. */
     void start(List<ProduceAppend> appends) {
         if (appends.isEmpty()) {
             finish();
             return;
         }
         unfinished.set(appends.size());
-        if (appends.size() == 1) {
-            var only = appends.get(0);
-            only.partition().worker().execute(only);
-            return;
-        }
-        Map<Worker, List<ProduceAppend>> byWorker = new IdentityHashMap<>();
         for (var append : appends) {
-            byWorker.computeIfAbsent(append.partition().worker(), worker -> new ArrayList<>())
-                    .add(append);
+            append.partition().worker().execute(append);
         }
-        byWorker.forEach((worker, parts) -> worker.execute(() -> parts.forEach(ProduceAppend::run)));
     }
 
     /**

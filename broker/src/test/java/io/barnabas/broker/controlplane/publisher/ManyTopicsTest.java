@@ -15,8 +15,8 @@ import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.quorum.TableConfigRules;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.controller.ControllerConfig;
@@ -76,7 +76,7 @@ class ManyTopicsTest {
                     "controller.listener.names", "CONTROLLER",
                     "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
                     "log.dirs", logDir.toString())));
-            var workers = new Workers(1, Runnable::run, Runnable::run, logs::newGroupCommit);
+            var workers = TestWorkers.of(logs, Runnable::run);
             var partitions = new Partitions(workers, logs, new Telemetry());
             var cluster = new Cluster(1, "cluster", workers::settled, partition -> false);
             var groups = GroupCoordinator.start(

@@ -13,13 +13,13 @@ import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
+import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
@@ -69,8 +69,7 @@ class FetchCallTest {
                 LogStoreConfig.builder(List.of(logDir), 1, "cluster").build(),
                 new RealDisk(),
                 System::currentTimeMillis);
-        partitions =
-                new Partitions(new Workers(1, threads::add, threads::add, logs::newGroupCommit), logs, new Telemetry());
+        partitions = new Partitions(TestWorkers.of(logs, threads::add), logs, new Telemetry());
         partitions.createOrUpdate(
                 new TopicIdPartition(new Uuid(1, 2), "t", 0),
                 Leadership.ofSingleReplica(1, 0, true),

@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.ClientQuotas;
@@ -21,6 +20,7 @@ import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
+import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -69,8 +69,7 @@ class FetchDescriptorsTest {
                         .build(),
                 new RealDisk(),
                 System::currentTimeMillis);
-        var partitions =
-                new Partitions(new Workers(1, threads::add, threads::add, logs::newGroupCommit), logs, new Telemetry());
+        var partitions = new Partitions(TestWorkers.of(logs, threads::add), logs, new Telemetry());
         for (int i = 0; i < count; i++) {
             partitions.createOrUpdate(
                     new TopicIdPartition(new Uuid(1, 2), "t", i),

@@ -12,12 +12,12 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
+import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
@@ -57,8 +57,7 @@ class ProduceCallTest {
                 LogStoreConfig.builder(List.of(logDir), 1, "cluster").build(),
                 new RealDisk(),
                 System::currentTimeMillis);
-        partitions =
-                new Partitions(new Workers(1, threads::add, threads::add, logs::newGroupCommit), logs, new Telemetry());
+        partitions = new Partitions(TestWorkers.of(logs, threads::add), logs, new Telemetry());
     }
 
     @AfterEach

@@ -1,0 +1,25 @@
+package io.barnabas.broker.config;
+
+/**
+ * How many threads a broker has. They follow the cores, unless the file has other numbers than Kafka's defaults. Most
+ * files repeat these defaults, and their authors have not chosen them for the machine.
+ *
+ * @param network threads for the connections
+ * @param disk threads that write to one log directory, and as many that read from it. They exist only while they have
+ *     work
+ */
+public record ThreadCounts(int network, int disk) {
+    /** Enough to keep a disk busy, and to go on if some of them stall. */
+    private static final int FEWEST_FOR_A_DISK = 8;
+
+    public static ThreadCounts of(BrokerConfig config, int cores) {
+        return new ThreadCounts(
+                chosen(config, "num.network.threads", cores),
+                chosen(config, "num.io.threads", Math.max(FEWEST_FOR_A_DISK, cores)));
+    }
+
+    private static int chosen(BrokerConfig config, String key, int otherwise) {
+        int count = config.intValue(key);
+        return ConfigTable.BROKER.get(key).differsFromDefault(Integer.toString(count)) ? count : otherwise;
+    }
+}

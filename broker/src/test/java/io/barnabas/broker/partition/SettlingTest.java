@@ -1,0 +1,64 @@
+package io.barnabas.broker.partition;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class SettlingTest {
+    private final ArrayDeque<Runnable> alarms = new ArrayDeque<>();
+    private final Settling settling = new Settling((delayMs, task) -> {
+        alarms.add(task);
+        return () -> alarms.remove(task);
+    });
+
+    private CompletableFuture<Void> settled() {
+        return settling.settled().toCompletableFuture();
+    }
+
+    @Test
+    void withoutChangesNothingIsAwaited() {
+        assertTrue(settled().isDone());
+        assertTrue(alarms.isEmpty());
+    }
+
+    @Test
+    void aStageWaitsForTheChangesOfEarlierOnes() {
+        var slow = settling.counting(() -> {});
+        var first = settled();
+        settling.counting(() -> {}).run();
+        var second = settled();
+        var later = settling.counting(() -> {});
+        assertFalse(first.isDone() || second.isDone());
+        slow.run();
+        assertTrue(first.isDone() && second.isDone());
+        assertTrue(alarms.isEmpty());
+        var third = settled();
+        assertFalse(third.isDone());
+        later.run();
+        assertTrue(third.isDone());
+    }
+
+    @Test
+    void aStuckChangeIsAwaitedOnlyWhileOthersEnd() {
+        var stuck = settling.counting(() -> {});
+        var other = settling.counting(() -> {});
+        var settled = settled();
+        other.run();
+        alarms.poll().run();
+        assertFalse(settled.isDone());
+        alarms.poll().run();
+        assertTrue(settled.isDone());
+
+        assertTrue(settled().isDone());
+        var next = settling.counting(() -> {});
+        var afterwards = settled();
+        stuck.run();
+        assertFalse(afterwards.isDone());
+        next.run();
+        assertTrue(afterwards.isDone());
+    }
+}
