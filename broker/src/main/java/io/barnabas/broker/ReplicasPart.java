@@ -28,6 +28,7 @@ import io.barnabas.broker.partition.Moves;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.Workers;
 import io.barnabas.broker.replication.IntendedLeader;
+import io.barnabas.broker.replication.ParallelFetchers;
 import io.barnabas.broker.replication.ReplicaFetchSettings;
 import io.barnabas.broker.replication.ReplicaFetchers;
 import io.barnabas.broker.replication.ReplicationThrottle;
@@ -74,6 +75,7 @@ final class ReplicasPart {
                 ReplicaFetchSettings.of(config, context.brokerEpoch()),
                 new IntendedLeader(context.peers(), context.image()),
                 broker -> activeEpochOf(broker, context.image().get()),
+                leader -> ParallelFetchers.acceptedBy(leader, context.image().get()),
                 request -> context.controller().ask(request).thenApply(ControllerChannel.Answer::response),
                 timer,
                 environment.clock(),

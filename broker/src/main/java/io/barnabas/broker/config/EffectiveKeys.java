@@ -134,6 +134,7 @@ public final class EffectiveKeys {
             "num.partitions",
             "num.recovery.threads.per.data.dir",
             "num.replica.alter.log.dirs.threads",
+            "num.replica.fetchers",
             "offset.metadata.max.bytes",
             "offsets.commit.timeout.ms",
             "offsets.retention.check.interval.ms",
@@ -291,6 +292,7 @@ public final class EffectiveKeys {
             "num.io.threads",
             "num.network.threads",
             "num.recovery.threads.per.data.dir",
+            "num.replica.fetchers",
             "producer.id.expiration.ms",
             "transaction.partition.verification.enable");
 

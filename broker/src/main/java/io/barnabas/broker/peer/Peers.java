@@ -32,12 +32,17 @@ public interface Peers extends AutoCloseable {
      * Sends a Fetch request on {@link Lane#BULK}. The records of the response may be in the buffer in which they
      * arrived, which is reused when the stage returned by {@code use} is complete. So nobody has to copy them.
      *
+     * @param connection each number has its own connection to the node, on another thread if there are enough
      * @param timeoutMs as in {@link #send}
      * @param use gets the response on the thread of the connection, and must not block
      * @return completes like the stage returned by {@code use}, or fails like that of {@link #send}
      */
     default CompletionStage<Void> fetch(
-            int nodeId, FetchRequest request, long timeoutMs, Function<FetchResponse, CompletionStage<Void>> use) {
+            int nodeId,
+            int connection,
+            FetchRequest request,
+            long timeoutMs,
+            Function<FetchResponse, CompletionStage<Void>> use) {
         return this.<FetchResponse>send(nodeId, Lane.BULK, request, timeoutMs).thenCompose(use);
     }
 

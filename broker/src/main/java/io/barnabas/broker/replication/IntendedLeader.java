@@ -35,8 +35,12 @@ public record IntendedLeader(Peers peers, Supplier<MetadataImage> image) impleme
 
     @Override
     public CompletionStage<Void> fetch(
-            int nodeId, FetchRequest request, long timeoutMs, Function<FetchResponse, CompletionStage<Void>> use) {
-        return peers.fetch(nodeId, request.clusterId(nameOf(nodeId, image.get())), timeoutMs, use);
+            int nodeId,
+            int connection,
+            FetchRequest request,
+            long timeoutMs,
+            Function<FetchResponse, CompletionStage<Void>> use) {
+        return peers.fetch(nodeId, connection, request.clusterId(nameOf(nodeId, image.get())), timeoutMs, use);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.barnabas.broker.config.BrokerConfig;
  * @param backoffMs {@code replica.fetch.backoff.ms}: the pause after an error
  * @param answerMs {@code replica.socket.timeout.ms}: how long the leader may take to respond, in addition to {@code maxWaitMs}
  * @param maxLagMs {@code replica.lag.time.max.ms}: how long a replica may be behind and stay in sync
+ * @param fetchers {@code num.replica.fetchers}: how many requests to one leader may be under way
  */
 public record ReplicaFetchSettings(
         int brokerId,
@@ -26,7 +27,8 @@ public record ReplicaFetchSettings(
         int maxPartitionBytes,
         int backoffMs,
         int answerMs,
-        long maxLagMs) {
+        long maxLagMs,
+        int fetchers) {
     /** How many times longer than usual the leader may hold a request if there is nothing that it could send soon. */
     private static final int QUIET_FACTOR = 4;
 
@@ -53,6 +55,7 @@ public record ReplicaFetchSettings(
                 config.intValue("replica.fetch.max.bytes"),
                 config.intValue("replica.fetch.backoff.ms"),
                 config.intValue("replica.socket.timeout.ms"),
-                config.longValue("replica.lag.time.max.ms"));
+                config.longValue("replica.lag.time.max.ms"),
+                config.intValue("num.replica.fetchers"));
     }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.broker.replication;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.peer.Lane;
@@ -24,23 +22,20 @@ import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 import io.barnabas.protocol.message.FetchRequest.ReplicaState;
 import io.barnabas.protocol.message.FetchResponse;
-import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
 import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.barnabas.protocol.message.ListOffsetsResponse;
-import io.barnabas.protocol.record.RecordBatch;
-import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Copies all partitions that one other broker leads. There is one Fetch request at a time. The next one is sent when
- * the records of the last response are written here, so that its offsets tell the leader what this broker has. Its
- * response contains all records that the leader received meanwhile. A request names only partitions that have changed
- * here.
+ * Copies partitions that one other broker leads, over one connection. There is one Fetch request at a time. The next
+ * one is sent when the records of the last response are written here, so that its offsets tell the leader what this
+ * broker has. Its response contains all records that the leader received meanwhile. A request names only partitions
+ * that have changed here. If a write stalls, the other partitions continue without it. See decisions/0022.
  *
  * <p>It has no thread of its own: the connection's thread passes the response to the workers of the partitions, and the
  * last worker to finish sends the next request. Any thread may call it; the object guards its state.
@@ -50,16 +45,22 @@ final class ReplicaFetcher {
     private static final int NO_SESSION = -1;
     /** The first pause after an error. Each further one is twice as long, up to replica.fetch.backoff.ms. */
     private static final int FIRST_PAUSE_MS = 20;
+    /** How long partitions wait for the writes of others. An fsync is shorter, even that of a busy hard disk. */
+    private static final int PATIENCE_MS = 200;
 
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
 
     private final int leaderId;
+    /** See {@link ParallelFetchers}. */
+    private final int number;
+
     private final Peers peers;
     private final ReplicaFetchSettings settings;
     private final ReplicationThrottle throttle;
     private final Timer timer;
-    private final Clock clock;
+    private final HeldResponses held;
+    private final CopyWriter writer;
     private final Map<TopicIdPartition, Copy> copies = new HashMap<>();
     /** Partitions whose state may have changed here since it was last told to the leader. */
     private final Set<TopicIdPartition> changed = new LinkedHashSet<>();
@@ -72,7 +73,8 @@ final class ReplicaFetcher {
     /** The epoch of this broker in the current session. */
     private long brokerEpoch;
 
-    private boolean underWay;
+    /** The request for whose response or writes the next one waits; null if there is none. */
+    private Round underWay;
     /** Whether the current request lacks partitions that should be copied now. */
     private boolean incomplete;
 
@@ -88,49 +90,23 @@ final class ReplicaFetcher {
 
     private boolean closed;
 
-    /** A partition that is copied during one leader epoch. */
-    private static final class Copy {
-        private final Partition partition;
-        private final int leaderEpoch;
-        /** Whether the partition is left out of requests, because of an error. */
-        private boolean paused;
-        /** The number of errors since the last successful fetch. */
-        private int errors;
-        /** The leader's high watermark in its last response. */
-        private volatile long highWatermark;
-
-        private Copy(Partition partition, int leaderEpoch) {
-            this.partition = partition;
-            this.leaderEpoch = leaderEpoch;
-        }
-
-        /**
-         * Whether the partition still has this leader. On the partition's worker, the result remains valid until the
-         * current task ends.
-         */
-        private boolean isCurrent() {
-            var leadership = partition.leadership();
-            return !leadership.local() && leadership.epoch() == leaderEpoch;
-        }
-
-        private long lag() {
-            return Math.max(0, highWatermark - partition.log().view().logEndOffset());
-        }
-    }
-
     ReplicaFetcher(
             int leaderId,
+            int number,
             Peers peers,
             ReplicaFetchSettings settings,
             ReplicationThrottle throttle,
+            HeldResponses held,
             Timer timer,
             Clock clock) {
         this.leaderId = leaderId;
+        this.number = number;
         this.peers = peers;
         this.settings = settings;
         this.throttle = throttle;
         this.timer = timer;
-        this.clock = clock;
+        this.held = held;
+        this.writer = new CopyWriter(leaderId, throttle, clock, this::pause, this::resetFetchOffset);
     }
 
     /**
@@ -140,8 +116,7 @@ final class ReplicaFetcher {
     void add(Partition partition, int leaderEpoch) {
         boolean isNew;
         synchronized (this) {
-            var known = copies.get(partition.id());
-            isNew = known == null || known.partition != partition || known.leaderEpoch != leaderEpoch;
+            isNew = !isCopying(partition, leaderEpoch);
             if (!isNew) {
                 changed.add(partition.id());
             }
@@ -150,6 +125,11 @@ final class ReplicaFetcher {
             start(new Copy(partition, leaderEpoch));
         }
         sendSoon();
+    }
+
+    synchronized boolean isCopying(Partition partition, int leaderEpoch) {
+        var known = copies.get(partition.id());
+        return known != null && known.partition == partition && known.leaderEpoch == leaderEpoch;
     }
 
     private void start(Copy copy) {
@@ -213,7 +193,7 @@ final class ReplicaFetcher {
      */
     private void endLeaderWait() {
         synchronized (this) {
-            if (endingWait || !underWay || !incomplete || closed) {
+            if (endingWait || underWay == null || !incomplete || closed) {
                 return;
             }
             endingWait = true;
@@ -230,8 +210,9 @@ final class ReplicaFetcher {
 
     private void sendNext() {
         FetchRequest request;
+        Round round;
         synchronized (this) {
-            if (underWay || retry != null || closed) {
+            if (underWay != null || retry != null || closed) {
                 return;
             }
             if (settings.brokerEpoch().getAsLong() < 0) {
@@ -259,14 +240,16 @@ final class ReplicaFetcher {
                 request.maxWaitMs(settings.quietWaitMs());
             }
             session.fill(request, states);
-            underWay = true;
+            round = new Round();
+            underWay = round;
         }
-        peers.fetch(leaderId, request, (long) request.maxWaitMs() + settings.answerMs(), this::received)
+        long timeoutMs = (long) request.maxWaitMs() + settings.answerMs();
+        peers.fetch(leaderId, number, request, timeoutMs, response -> received(response, round))
                 .whenComplete((written, failure) -> {
                     if (failure != null) {
                         refused(failure.getMessage(), false);
                     }
-                    finished();
+                    finished(round);
                 });
     }
 
@@ -294,11 +277,11 @@ final class ReplicaFetcher {
         var throttled = new ArrayList<TopicIdPartition>();
         for (var id : changed) {
             var copy = copies.get(id);
-            if (copy != null && !copy.paused && !isReady(copy.partition)) {
+            if (copy != null && !copy.paused && !copy.stalled && !isReady(copy.partition)) {
                 copy.paused = true;
                 awaitReady(copy);
             }
-            boolean mayCopy = copy != null && !copy.paused && !copy.partition.isOffline();
+            boolean mayCopy = copy != null && !copy.paused && !copy.stalled && !copy.partition.isOffline();
             boolean isThrottled = mayCopy && isThrottled(copy);
             if (mayCopy && !isSettled(copy)) {
                 unsettled.add(id);
@@ -372,60 +355,97 @@ final class ReplicaFetcher {
                 .replicaState(new ReplicaState()
                         .replicaId(settings.brokerId())
                         .replicaEpoch(settings.brokerEpoch().getAsLong()))
+                .rackId(ParallelFetchers.nameOf(number))
                 .maxWaitMs(settings.maxWaitMs())
                 .minBytes(settings.minBytes())
                 .maxBytes(settings.maxBytes());
     }
 
     /** The stage completes when nothing refers to the records of the response any more. */
-    private CompletionStage<Void> received(FetchResponse response) {
-        var written = new CompletableFuture<Void>();
+    private CompletionStage<Void> received(FetchResponse response, Round round) {
         var error = ErrorCode.of(response.errorCode());
         if (error != ErrorCode.NONE) {
             refused(error.toString(), isSessionError(error));
-            written.complete(null);
-            return written;
+            return CompletableFuture.completedFuture(null);
         }
+        var parts = new ArrayList<Runnable>();
         synchronized (this) {
             session.answered(response);
             if (failures > 0) {
                 LOG.info("Replication from broker {} continues", leaderId);
             }
             failures = 0;
-        }
-        // The count starts one too high, so that the next request is not sent before all partitions have been passed to
-        // their workers.
-        var unfinished = new AtomicInteger(1);
-        Runnable finishedOne = () -> {
-            if (unfinished.decrementAndGet() == 0) {
-                written.complete(null);
-            }
-        };
-        for (var topic : response.responses()) {
-            for (var data : topic.partitions()) {
-                var copy = asked(new Place(topic.topicId(), data.partitionIndex()));
-                if (copy != null) {
-                    unfinished.incrementAndGet();
-                    copy.partition
-                            .worker()
-                            .execute(() -> take(copy, data, () -> {
-                                markChanged(copy);
-                                finishedOne.run();
-                            }));
+            for (var topic : response.responses()) {
+                for (var data : topic.partitions()) {
+                    // What was asked for: another copy may have taken its place meanwhile, in a new leader epoch.
+                    var copy = asked.get(new Place(topic.topicId(), data.partitionIndex()));
+                    if (copy != null && round.add(copy, data)) {
+                        Runnable take = () -> writer.take(copy, data, () -> taken(copy, round));
+                        parts.add(() -> copy.partition.worker().execute(take));
+                    }
                 }
             }
+            if (parts.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            awaitWrites(round);
         }
-        finishedOne.run();
-        return written;
+        parts.forEach(Runnable::run);
+        return round.written;
     }
 
-    /** What was asked for: another copy may have taken its place meanwhile, in a new leader epoch. */
-    private synchronized Copy asked(Place place) {
-        return asked.get(place);
+    private void awaitWrites(Round round) {
+        round.patience = timer.schedule(PATIENCE_MS, () -> leaveBehind(round));
     }
 
-    private synchronized void markChanged(Copy copy) {
-        changed.add(copy.partition.id());
+    /** Called on the worker of a partition, when that no longer needs its part of the response. */
+    private void taken(Copy copy, Round round) {
+        boolean wasStalled;
+        boolean isLast;
+        synchronized (this) {
+            if (!round.unwritten.remove(copy)) {
+                return;
+            }
+            changed.add(copy.partition.id());
+            wasStalled = copy.stalled;
+            copy.stalled = false;
+            isLast = round.unwritten.isEmpty();
+            if (isLast) {
+                round.patience.cancel();
+            }
+        }
+        if (isLast) {
+            if (wasStalled) {
+                held.release(round.sizeBytes);
+            }
+            round.written.complete(null);
+        }
+        if (wasStalled) {
+            sendSoon();
+        }
+    }
+
+    /**
+     * Sends the next request without the partitions whose writes have stalled. Each of them is asked for again when its
+     * write has ended, so its records stay in order, and it never waits with more than one response.
+     */
+    private void leaveBehind(Round round) {
+        synchronized (this) {
+            if (underWay != round || round.unwritten.isEmpty() || closed) {
+                return;
+            }
+            boolean othersWait = copies.size() > round.unwritten.size();
+            if (!othersWait || !held.tryHold(round.sizeBytes)) {
+                awaitWrites(round);
+                return;
+            }
+            for (var copy : round.unwritten) {
+                copy.stalled = true;
+                changed.add(copy.partition.id());
+            }
+            underWay = null;
+        }
+        sendNext();
     }
 
     /** @param sessionEnded whether only a new fetch session is needed */
@@ -458,139 +478,14 @@ final class ReplicaFetcher {
                 || error == ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR;
     }
 
-    private void finished() {
+    private void finished(Round round) {
         synchronized (this) {
-            underWay = false;
+            if (underWay != round) {
+                return;
+            }
+            underWay = null;
         }
         sendNext();
-    }
-
-    /** Handles the part of a response that belongs to one partition. Called on its worker. */
-    private void take(Copy copy, PartitionData data, Runnable finished) {
-        orPause(copy, finished, () -> {
-            var error = ErrorCode.of(data.errorCode());
-            if (!copy.isCurrent()) {
-                finished.run();
-            } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-                resetFetchOffset(copy);
-                finished.run();
-            } else if (error != ErrorCode.NONE) {
-                pause(copy, error.toString());
-                finished.run();
-            } else if (data.divergingEpoch().epoch() >= 0) {
-                long end = commonEnd(
-                        copy.partition.log(),
-                        data.divergingEpoch().epoch(),
-                        data.divergingEpoch().endOffset());
-                copy.partition.truncateTo(end, refusal -> {
-                    if (refusal != null) {
-                        pause(copy, refusal);
-                    }
-                    finished.run();
-                });
-            } else {
-                append(copy, data, finished);
-            }
-        });
-    }
-
-    private void orPause(Copy copy, Runnable finished, Runnable action) {
-        try {
-            action.run();
-        } catch (RuntimeException | Error e) {
-            LOG.error(
-                    "Cannot store the records of {} that were fetched from broker {}. They will be fetched again",
-                    copy.partition,
-                    leaderId,
-                    e);
-            pause(copy, e.toString());
-            // In the next drain, because this one may still write some of the records from the buffer of the response.
-            copy.partition.worker().execute(finished);
-        }
-    }
-
-    private void append(Copy copy, PartitionData data, Runnable finished) {
-        var records = wholeBatches(
-                data.records() == null ? ByteBuffer.allocate(0) : data.records().buffer());
-        copy.highWatermark = data.highWatermark();
-        throttle.count(copy.partition.name(), records.remaining());
-        var log = copy.partition.log().view();
-        boolean isObsolete = log.sizeBytes() == 0 || log.logEndOffset() <= data.logStartOffset();
-        // The leader keeps and sends whole batches, even if it has deleted their first records.
-        boolean overlaps = records.hasRemaining() && baseOffset(records) < log.logEndOffset();
-        if (isObsolete && (overlaps || mayDiffer(copy))) {
-            long start = overlaps ? baseOffset(records) : log.logEndOffset();
-            copy.partition.restartAt(start, refusal -> {
-                if (refusal != null) {
-                    pause(copy, refusal);
-                    finished.run();
-                } else {
-                    copy.partition
-                            .worker()
-                            .execute(() -> orPause(copy, finished, () -> store(copy, data, records, finished)));
-                }
-            });
-        } else {
-            store(copy, data, records, finished);
-        }
-    }
-
-    /**
-     * Whether the last records of this log may differ from those that the leader had at the same offsets. The leader
-     * cannot compare them if it has deleted its own, because it has then also forgotten their epochs. They must not
-     * stay: after a crash, this log may begin at an earlier offset again, and consumers would read them.
-     */
-    private static boolean mayDiffer(Copy copy) {
-        var log = copy.partition.log();
-        var view = log.view();
-        return view.sizeBytes() > 0
-                && view.highWatermark() < view.logEndOffset()
-                && log.latestEpoch().orElse(-1) < copy.leaderEpoch;
-    }
-
-    private static long baseOffset(ByteBuffer batches) {
-        return batches.getLong(batches.position());
-    }
-
-    private void store(Copy copy, PartitionData data, ByteBuffer records, Runnable finished) {
-        copy.partition.appendFetched(
-                records, copy.leaderEpoch, data.highWatermark(), data.logStartOffset(), clock.nowMs(), refusal -> {
-                    if (refusal == null) {
-                        copy.errors = 0;
-                    } else {
-                        pause(copy, refusal);
-                    }
-                    finished.run();
-                });
-    }
-
-    /** Leaves out the last batch if the size limit of the request has cut it off. */
-    static ByteBuffer wholeBatches(ByteBuffer records) {
-        int end = records.position();
-        while (records.limit() - end >= RecordBatch.LOG_OVERHEAD_BYTES) {
-            long next = end + (long) RecordBatch.LOG_OVERHEAD_BYTES + records.getInt(end + Long.BYTES);
-            if (next <= end || next > records.limit()) {
-                break;
-            }
-            end = (int) next;
-        }
-        return records.limit(end);
-    }
-
-    /**
-     * Returns the offset to which this log must be truncated, because it diverges from the leader's log (KIP-595). If
-     * it still diverges afterwards, the next response says so.
-     *
-     * @param epoch the largest epoch in the leader's log that is not higher than the last epoch in this log
-     * @param endOffset the end offset of that epoch in the leader's log
-     */
-    static long commonEnd(PartitionLog log, int epoch, long endOffset) {
-        var own = log.endOffsetForEpoch(epoch);
-        long logEnd = log.view().logEndOffset();
-        if (own.epoch() < 0) {
-            return Math.min(endOffset, logEnd);
-        }
-        return Math.min(logEnd, own.epoch() == epoch ? Math.min(own.endOffset(), endOffset) : own.endOffset());
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.barnabas.broker.replication;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,7 +9,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 import io.barnabas.broker.partition.InSyncReplica;
 import io.barnabas.broker.partition.Leadership;
@@ -23,14 +27,16 @@ import io.barnabas.protocol.message.AlterPartitionResponse;
 import io.barnabas.storage.runtime.Clock;
 
 /**
- * Connects this broker with the others for replication. It has a {@link ReplicaFetcher} for each broker from which it
- * copies partitions, and sends the changes of in-sync replicas to the controller. Any thread.
+ * Connects this broker with the others for replication. It divides the partitions of each leader among
+ * {@link ReplicaFetcher}s, and sends the changes of in-sync replicas to the controller. Any thread.
  */
 public final class ReplicaFetchers implements Replication, AutoCloseable {
     /** The longest pause between two {@link CompactionRounds}: the default of {@code log.cleaner.backoff.ms}. */
     private static final long MAX_ROUND_PAUSE_MS = 15_000;
 
     private static final long MIN_ROUND_PAUSE_MS = 100;
+    /** The memory for responses whose writes have stalled, in responses of the largest size. */
+    private static final long MAX_HELD_RESPONSES = 4;
 
     private final ReplicaFetchSettings settings;
     private final Peers peers;
@@ -38,9 +44,14 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     private final IsrChanges isrChanges;
     private final Timer timer;
     private final Clock clock;
-    private final Map<Integer, ReplicaFetcher> fetchers = new HashMap<>();
-    /** The broker from which each partition is copied. */
-    private final Map<TopicIdPartition, Integer> leaderIds = new HashMap<>();
+    private final IntUnaryOperator acceptedFetchers;
+    private final HeldResponses held;
+    /** The fetchers of each leader, by their numbers. */
+    private final Map<Integer, List<ReplicaFetcher>> fetchers = new HashMap<>();
+    /** The fetcher that copies each partition. */
+    private final Map<TopicIdPartition, Assignment> assignments = new HashMap<>();
+    /** How many partitions each fetcher has. */
+    private final Map<Assignment, Integer> loads = new HashMap<>();
 
     /** When each follower of this broker fetched last. */
     private final Map<Integer, Long> heardMs = new ConcurrentHashMap<>();
@@ -48,15 +59,19 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     private final ReplicationThrottle throttle;
     private boolean closed;
 
+    private record Assignment(int leaderId, int number) {}
+
     /**
      * @param peers sends requests to the leaders
      * @param activeEpochs the epoch of each broker that is neither fenced nor shutting down; −1 for others
+     * @param acceptedFetchers see {@link ParallelFetchers#acceptedBy}
      * @param controller sends AlterPartition requests to the controller
      */
     public ReplicaFetchers(
             ReplicaFetchSettings settings,
             Peers peers,
             ToLongFunction<Integer> activeEpochs,
+            IntUnaryOperator acceptedFetchers,
             Function<AlterPartitionRequest, CompletionStage<AlterPartitionResponse>> controller,
             Timer timer,
             Clock clock,
@@ -64,6 +79,8 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
         this.settings = settings;
         this.peers = peers;
         this.activeEpochs = activeEpochs;
+        this.acceptedFetchers = acceptedFetchers;
+        this.held = new HeldResponses(MAX_HELD_RESPONSES * settings.maxBytes());
         this.isrChanges = new IsrChanges(settings.brokerId(), settings.brokerEpoch(), controller, timer, telemetry);
         this.timer = timer;
         this.clock = clock;
@@ -78,6 +95,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     /** The largest lag of a follower on this broker behind its leader, in records. */
     public synchronized long maxLag() {
         return fetchers.values().stream()
+                .flatMap(List::stream)
                 .mapToLong(ReplicaFetcher::maxLag)
                 .max()
                 .orElse(0);
@@ -119,22 +137,51 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
 
     private void copyFrom(Partition partition, Leadership leadership) {
         boolean follows = !leadership.local() && leadership.leaderId() >= 0;
+        int leaderId = leadership.leaderId();
+        // A leader that restarts with another release leads in a new epoch, so its partitions come here again.
+        int count = follows ? Math.max(1, Math.min(settings.fetchers(), acceptedFetchers.applyAsInt(leaderId))) : 0;
         ReplicaFetcher next = null;
         synchronized (this) {
-            Integer before =
-                    follows ? leaderIds.put(partition.id(), leadership.leaderId()) : leaderIds.remove(partition.id());
-            if (before != null && (!follows || before != leadership.leaderId())) {
-                fetchers.get(before).remove(partition.id());
+            var before = assignments.get(partition.id());
+            // Within an epoch the fetcher stays. Another one would confirm records that this one is still writing.
+            boolean moves = before != null
+                    && (!follows
+                            || before.leaderId != leaderId
+                            || before.number >= count && !fetcherOf(before).isCopying(partition, leadership.epoch()));
+            if (moves) {
+                assignments.remove(partition.id());
+                loads.merge(before, -1, Integer::sum);
+                fetcherOf(before).remove(partition.id());
             }
             if (follows && !closed) {
-                next = fetchers.computeIfAbsent(
-                        leadership.leaderId(),
-                        leader -> new ReplicaFetcher(leader, peers, settings, throttle, timer, clock));
+                next = fetcherOf(assignments.computeIfAbsent(partition.id(), id -> assign(leaderId, count)));
             }
         }
         if (next != null) {
             next.add(partition, leadership.epoch());
         }
+    }
+
+    /**
+     * Takes the fetcher with the fewest partitions. A hash would be uneven: in a cluster of three, a broker leads every
+     * third partition of a topic.
+     */
+    private Assignment assign(int leaderId, int count) {
+        var idlest = IntStream.range(0, count)
+                .mapToObj(number -> new Assignment(leaderId, number))
+                .min(Comparator.comparingInt(one -> loads.getOrDefault(one, 0)))
+                .orElseThrow();
+        loads.merge(idlest, 1, Integer::sum);
+        return idlest;
+    }
+
+    private ReplicaFetcher fetcherOf(Assignment assignment) {
+        var ofLeader = fetchers.computeIfAbsent(assignment.leaderId, leader -> new ArrayList<>());
+        while (ofLeader.size() <= assignment.number) {
+            ofLeader.add(new ReplicaFetcher(
+                    assignment.leaderId, ofLeader.size(), peers, settings, throttle, held, timer, clock));
+        }
+        return ofLeader.get(assignment.number);
     }
 
     /**
@@ -180,6 +227,6 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        fetchers.values().forEach(ReplicaFetcher::close);
+        fetchers.values().forEach(ofLeader -> ofLeader.forEach(ReplicaFetcher::close));
     }
 }

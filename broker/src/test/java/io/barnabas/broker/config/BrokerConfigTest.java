@@ -195,15 +195,15 @@ class BrokerConfigTest {
 
     @Test
     void unknownAndIdleKeysAreReported() {
-        var warnings = with("num.partition", "3", "num.replica.fetchers", "4", "background.threads", "9")
+        var warnings = with("num.partition", "3", "queued.max.requests", "4", "background.threads", "9")
                 .warnings();
         assertTrue(
                 warnings.contains("Unknown configuration num.partition: did you mean num.partitions?"),
                 warnings::toString);
         var idle = warnings.stream().filter(w -> w.contains("no effect")).toList();
         assertEquals(1, idle.size(), warnings::toString);
-        assertTrue(idle.get(0).contains(": background.threads, num.replica.fetchers"), idle::toString);
-        assertTrue(with("num.replica.fetchers", "1").warnings().stream().noneMatch(w -> w.contains("fetchers")));
+        assertTrue(idle.get(0).contains(": background.threads, queued.max.requests"), idle::toString);
+        assertTrue(with("queued.max.requests", "500").warnings().stream().noneMatch(w -> w.contains("queued")));
     }
 
     @Test

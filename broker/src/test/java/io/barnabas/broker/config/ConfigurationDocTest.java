@@ -34,7 +34,7 @@ class ConfigurationDocTest {
             new Subject("metric reporters", "kafka.metrics.* metric.reporters metrics.* telemetry.max.bytes"),
             new Subject(
                     "threads and queues",
-                    "background.threads num.replica.fetchers queued.max.*"
+                    "background.threads queued.max.*"
                             + " delete.records.purgatory.purge.interval.requests"
                             + " fetch.purgatory.purge.interval.requests producer.purgatory.purge.interval.requests"),
             new Subject(

@@ -88,6 +88,7 @@ final class ReplicatedPartition implements AutoCloseable {
     private final int minInsyncReplicas;
     private final int minFetchBytes;
     private final int maxSessions;
+    private final int fetchers;
     private long nowMs = 1_000;
     private long number;
     /** How much time passes whenever somebody looks at the clock. */
@@ -105,6 +106,8 @@ final class ReplicatedPartition implements AutoCloseable {
     Consumer<FetchResponse> onTheWay = response -> {};
     /** How many changes were refused because a broker has restarted since it had caught up. */
     int ineligible;
+    /** How many fetchers of a follower the leaders tell apart. */
+    int acceptedFetchers = Integer.MAX_VALUE;
 
     private record Task(long atMs, long number, Runnable action) {}
 
@@ -130,6 +133,13 @@ final class ReplicatedPartition implements AutoCloseable {
      * @param maxSessions {@code max.incremental.fetch.session.cache.slots}
      */
     ReplicatedPartition(Path directory, int brokers, int minInsyncReplicas, int minFetchBytes, int maxSessions) {
+        this(directory, brokers, minInsyncReplicas, minFetchBytes, maxSessions, 1);
+    }
+
+    /** @param fetchers {@code num.replica.fetchers} */
+    ReplicatedPartition(
+            Path directory, int brokers, int minInsyncReplicas, int minFetchBytes, int maxSessions, int fetchers) {
+        this.fetchers = fetchers;
         this.minInsyncReplicas = minInsyncReplicas;
         this.minFetchBytes = minFetchBytes;
         this.maxSessions = maxSessions;
@@ -188,7 +198,11 @@ final class ReplicatedPartition implements AutoCloseable {
 
     /** Makes a broker the leader of another partition until the test ends, so that the others always copy from it. */
     void leadAnother(int leader) {
-        var other = new TopicIdPartition(ID.topicId(), ID.topic(), 1);
+        leadAnother(leader, 1);
+    }
+
+    void leadAnother(int leader, int partition) {
+        var other = new TopicIdPartition(ID.topicId(), ID.topic(), partition);
         nodes.values()
                 .forEach(node -> node.partitions.createOrUpdate(
                         other,
@@ -256,6 +270,14 @@ final class ReplicatedPartition implements AutoCloseable {
         Set<String> cannotOpen = Set.of();
         /** How often one of them was to be opened. */
         int refusedOpens;
+        /** The Fetch requests that this broker has sent, by connection. */
+        final Map<Integer, List<FetchRequest>> sent = new HashMap<>();
+        /** How many responses occupy their buffers. */
+        int lentResponses;
+        /** The turns of workers that have stalled. */
+        private final List<Runnable> stalled = new ArrayList<>();
+
+        private boolean stallsNext;
 
         long epoch;
 
@@ -264,7 +286,7 @@ final class ReplicatedPartition implements AutoCloseable {
             this.epoch = id * 10;
             logs = LogStore.open(
                     LogStoreConfig.builder(List.of(logDir), id, "cluster").build(), disk(), clock);
-            var workers = TestWorkers.of(logs, task -> post(0, task));
+            var workers = TestWorkers.of(logs, this::runWorker);
             Timer timer = (delayMs, task) -> {
                 var cancelled = new boolean[1];
                 post(delayMs, () -> {
@@ -286,9 +308,11 @@ final class ReplicatedPartition implements AutoCloseable {
                             MAX_FETCH_BYTES,
                             1_000,
                             30_000,
-                            MAX_LAG_MS),
+                            MAX_LAG_MS,
+                            fetchers),
                     new Network(),
                     this::activeEpoch,
+                    leader -> acceptedFetchers,
                     ReplicatedPartition.this::alterPartition,
                     timer,
                     clock,
@@ -308,6 +332,26 @@ final class ReplicatedPartition implements AutoCloseable {
                     10 << 20);
             offsetsHandler = new ListOffsetsHandler(partitions, cluster, task -> post(0, task));
             replication.watch(partitions);
+        }
+
+        private void runWorker(Runnable turn) {
+            if (stallsNext) {
+                stalled.add(turn);
+            } else {
+                post(0, turn);
+            }
+        }
+
+        /** Stops an idle worker until {@link #endStalls}, as a write that hangs does. */
+        void stall(int partition) {
+            stallsNext = true;
+            partition(partition).worker().execute(() -> {});
+            stallsNext = false;
+        }
+
+        void endStalls() {
+            stalled.forEach(turn -> post(0, turn));
+            stalled.clear();
         }
 
         private long activeEpoch(int broker) {
@@ -334,7 +378,11 @@ final class ReplicatedPartition implements AutoCloseable {
         }
 
         Partition partition() {
-            return partitions.find(new TopicPartition("t", 0));
+            return partition(0);
+        }
+
+        Partition partition(int index) {
+            return partitions.find(new TopicPartition("t", index));
         }
 
         private final class Network implements Peers {
@@ -349,11 +397,16 @@ final class ReplicatedPartition implements AutoCloseable {
             @Override
             public CompletionStage<Void> fetch(
                     int leader,
+                    int connection,
                     FetchRequest request,
                     long timeoutMs,
                     Function<FetchResponse, CompletionStage<Void>> use) {
+                sent.computeIfAbsent(connection, number -> new ArrayList<>()).add(request);
                 return this.<FetchResponse>send(leader, Lane.BULK, request, timeoutMs)
-                        .thenCompose(response -> ReusedBuffer.after(response, use));
+                        .thenCompose(response -> {
+                            lentResponses++;
+                            return ReusedBuffer.after(response, use).thenRun(() -> lentResponses--);
+                        });
             }
 
             @Override
@@ -394,14 +447,18 @@ final class ReplicatedPartition implements AutoCloseable {
 
         /** Appends a batch of records; the future completes with the outcome. */
         CompletableFuture<ErrorCode> produce(List<String> values, boolean allInsync) {
+            return produce(0, values, allInsync);
+        }
+
+        CompletableFuture<ErrorCode> produce(int partition, List<String> values, boolean allInsync) {
             var outcome = new CompletableFuture<ErrorCode>();
-            partition().worker().execute(() -> {
+            partition(partition).worker().execute(() -> {
                 var batch = new RecordBatchBuilder();
                 for (var value : values) {
                     batch.append(nowMs, null, ByteBuffer.wrap(value.getBytes()), List.of());
                 }
-                var result =
-                        partition().append(batch.build(), AppendOrigin.CLIENT, allInsync, nowMs, outcome::complete);
+                var result = partition(partition)
+                        .append(batch.build(), AppendOrigin.CLIENT, allInsync, nowMs, outcome::complete);
                 if (result instanceof AppendResult.Rejected rejected) {
                     outcome.complete(rejected.error());
                 }

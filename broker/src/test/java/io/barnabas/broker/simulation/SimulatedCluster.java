@@ -79,6 +79,7 @@ final class SimulatedCluster {
             properties.put("broker.session.timeout.ms", "3000");
             properties.put("replica.lag.time.max.ms", "3000");
             properties.put("replica.fetch.backoff.ms", "200");
+            properties.put("num.replica.fetchers", Integer.toString(1 + nodeId % 3));
         }
         return BrokerConfig.of(properties);
     }

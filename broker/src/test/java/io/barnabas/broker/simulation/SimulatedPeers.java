@@ -31,7 +31,7 @@ final class SimulatedPeers implements Peers {
     private final Map<Target, Link> links = new HashMap<>();
     private boolean closed;
 
-    private record Target(int nodeId, Lane lane) {}
+    private record Target(int nodeId, Lane lane, int number) {}
 
     /**
      * @param isKnown whether the address of a node is known
@@ -64,10 +64,14 @@ final class SimulatedPeers implements Peers {
     }
 
     @Override
-    @SuppressWarnings("unchecked")
     public <R extends ApiMessage> CompletionStage<R> send(int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
+        return send(new Target(nodeId, lane, 0), request, timeoutMs);
+    }
+
+    @SuppressWarnings("unchecked")
+    private <R extends ApiMessage> CompletionStage<R> send(Target target, ApiMessage request, long timeoutMs) {
         var call = new Call(request);
-        var link = links.computeIfAbsent(new Target(nodeId, lane), Link::new);
+        var link = links.computeIfAbsent(target, Link::new);
         var deadline = process.timer().schedule(timeoutMs, () -> link.timeOut(call));
         call.answer.whenComplete((answer, failure) -> deadline.cancel());
         process.soon(() -> link.accept(call));
@@ -76,8 +80,12 @@ final class SimulatedPeers implements Peers {
 
     @Override
     public CompletionStage<Void> fetch(
-            int nodeId, FetchRequest request, long timeoutMs, Function<FetchResponse, CompletionStage<Void>> use) {
-        return this.<FetchResponse>send(nodeId, Lane.BULK, request, timeoutMs)
+            int nodeId,
+            int connection,
+            FetchRequest request,
+            long timeoutMs,
+            Function<FetchResponse, CompletionStage<Void>> use) {
+        return this.<FetchResponse>send(new Target(nodeId, Lane.BULK, connection), request, timeoutMs)
                 .thenCompose(response -> ReusedBuffer.after(response, use));
     }
 

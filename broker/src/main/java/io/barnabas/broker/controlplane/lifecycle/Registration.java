@@ -6,6 +6,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
+import io.barnabas.broker.replication.ParallelFetchers;
 import io.barnabas.metadata.controller.PartitionHeap;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
@@ -40,6 +41,7 @@ public final class Registration {
                         .minSupportedVersion(range.lowest())
                         .maxSupportedVersion(range.highest())));
         request.features().add(PartitionHeap.ofThisProcess().asFeature());
+        request.features().add(ParallelFetchers.asFeature());
         return request;
     }
 }

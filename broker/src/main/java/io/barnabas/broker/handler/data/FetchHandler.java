@@ -60,8 +60,8 @@ public final class FetchHandler implements Handler<FetchRequest> {
     private final Clock clock;
     private final int maxBytes;
     private final ColdReads coldReads;
-    /** The last request of each follower, until it is answered. */
-    private final Map<Integer, FetchCall> ofFollowers = new ConcurrentHashMap<>();
+    /** The last request of each fetcher of each follower, until it is answered. */
+    private final Map<Long, FetchCall> ofFollowers = new ConcurrentHashMap<>();
 
     /**
      * @param nearest finds replicas in the rack of a consumer
@@ -123,7 +123,7 @@ public final class FetchHandler implements Handler<FetchRequest> {
             if (scope.changed() != null) {
                 scope.session().followerIsActive(activeEpoch);
             }
-            endWaitOf(follower, call);
+            endWaitOf(fetcher.followerKey(), call);
         }
         call.start(timer);
         return call.answer();
@@ -143,7 +143,7 @@ public final class FetchHandler implements Handler<FetchRequest> {
      * Ends the wait of the follower's earlier request. A follower sends another request early if it wants to fetch more
      * partitions, usually because this broker has become their leader.
      */
-    private void endWaitOf(int follower, FetchCall next) {
+    private void endWaitOf(long follower, FetchCall next) {
         var earlier = ofFollowers.put(follower, next);
         if (earlier != null) {
             earlier.endWait();

@@ -15,7 +15,7 @@ import io.barnabas.protocol.Uuid;
  * replaces one that was not used for two minutes, or else a smaller one that is older than two minutes. The number of
  * partitions in all sessions is limited, too, because clients may name any number of them. Any thread; one short lock.
  *
- * <p>Clients cannot take the place of followers. Each broker of the cluster may have one session as a follower, outside of
+ * <p>Clients cannot take the place of followers. Each broker of the cluster may have one session per fetcher, outside of
  * both limits, as long as it names no more partitions than it can copy from here. A client with
  * CLUSTER_ACTION can pretend to be a follower, but gains no more than that.
  */
@@ -33,8 +33,8 @@ public final class FetchSessions {
     private final Supplier<Uuid> ids;
     /** The least recently used session comes first. */
     private final LinkedHashMap<Integer, FetchSession> byUse = new LinkedHashMap<>(16, 0.75f, true);
-    /** The ids of the followers' sessions, by broker. A follower has one session. */
-    private final Map<Integer, Integer> ofFollowers = new HashMap<>();
+    /** The ids of the followers' sessions, by {@link Fetcher#followerKey}. Each fetcher has one session. */
+    private final Map<Long, Integer> ofFollowers = new HashMap<>();
     /** The number of partitions in all sessions, without those that followers can copy. */
     private long partitions;
 
@@ -92,7 +92,7 @@ public final class FetchSessions {
     }
 
     /**
-     * Creates a session. Returns its id, or {@link #NONE} if there is no room. An earlier session of the same follower
+     * Creates a session. Returns its id, or {@link #NONE} if there is no room. An earlier session of the same fetcher
      * ends: its process or its connection has.
      */
     int create(List<FetchTarget> targets, boolean usesTopicIds, Fetcher fetcher, long nowMs) {
@@ -106,7 +106,7 @@ public final class FetchSessions {
     private synchronized int create(
             List<FetchTarget> targets, boolean usesTopicIds, Fetcher fetcher, long nowMs, List<FetchSession> ended) {
         int copied = fetcher.isFollower() ? copiedBy.applyAsInt(fetcher.brokerId()) : 0;
-        var former = copied > 0 ? take(ofFollowers.getOrDefault(fetcher.brokerId(), NONE)) : null;
+        var former = copied > 0 ? take(ofFollowers.getOrDefault(fetcher.followerKey(), NONE)) : null;
         if (former != null) {
             ended.add(former);
         }
@@ -125,7 +125,7 @@ public final class FetchSessions {
         byUse.put(id, session);
         recount(session);
         if (copied > 0) {
-            ofFollowers.put(fetcher.brokerId(), id);
+            ofFollowers.put(fetcher.followerKey(), id);
         }
         return id;
     }

@@ -1,5 +1,6 @@
 package io.barnabas.broker.handler.data;
 
+import io.barnabas.broker.replication.ParallelFetchers;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.storage.log.ReadIsolation;
 
@@ -9,7 +10,7 @@ import io.barnabas.storage.log.ReadIsolation;
  * @param brokerId the follower; −1 for a consumer
  * @param brokerEpoch the epoch of the follower's registration; −1 if the request is too old to have it
  * @param readsFollowers whether the client can fetch from followers (KIP-392)
- * @param rack the rack of a consumer; empty if unknown
+ * @param rack the rack of a consumer; empty if unknown. For a follower, the name of its fetcher
  * @param isolation which records the client may read
  * @param principal who the client is; only it may use the session that it creates
  */
@@ -30,7 +31,7 @@ record Fetcher(
                     brokerOf(request),
                     request.replicaState().replicaEpoch(),
                     false,
-                    "",
+                    request.rackId(),
                     ReadIsolation.LOG_END,
                     principal);
         }
@@ -50,6 +51,11 @@ record Fetcher(
     /** Only one of the two fields is in a request, depending on its version. The other one is −1. */
     private static int brokerOf(FetchRequest request) {
         return Math.max(request.replicaId(), request.replicaState().replicaId());
+    }
+
+    /** Identifies the follower, and which of its fetchers has sent the request. */
+    long followerKey() {
+        return ParallelFetchers.keyOf(brokerId, rack);
     }
 
     boolean isFollower() {

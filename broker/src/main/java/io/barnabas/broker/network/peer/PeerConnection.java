@@ -93,6 +93,7 @@ final class PeerConnection {
             int nodeId,
             Lane lane,
             IoThreads threads,
+            EventLoop loop,
             ConnectionLimits limits,
             PeerSettings settings,
             Supplier<HostPort> addresses,
@@ -105,7 +106,7 @@ final class PeerConnection {
         this.settings = settings;
         this.addresses = addresses;
         this.names = names;
-        this.loop = threads.group().next();
+        this.loop = loop;
     }
 
     private long nowNanos() {

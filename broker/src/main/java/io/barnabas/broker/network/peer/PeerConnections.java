@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@link Peers} over sockets: one {@link PeerConnection} for each node and lane, on the I/O threads that also serve the
+ * {@link Peers} over sockets: one {@link PeerConnection} for each node, lane and fetcher, on the I/O threads that also serve the
  * listeners. A node that has listeners for brokers and for controllers needs an instance for each of the two, because
  * their addresses differ.
  */
@@ -37,9 +37,10 @@ public final class PeerConnections implements Peers {
     private final IntFunction<HostPort> addresses;
     private final HostNames names;
     private final Map<Target, PeerConnection> connections = new ConcurrentHashMap<>();
+    private final LoopChoice bulkLoops;
     private volatile boolean closed;
 
-    private record Target(int nodeId, Lane lane) {}
+    private record Target(int nodeId, Lane lane, int number) {}
 
     /**
      * @param threads closed by the caller, after this object
@@ -71,32 +72,46 @@ public final class PeerConnections implements Peers {
         this.settings = settings;
         this.addresses = addresses;
         this.names = names;
+        this.bulkLoops = new LoopChoice(threads.group());
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public <R extends ApiMessage> CompletionStage<R> send(int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
-        return (CompletionStage<R>) connection(nodeId, lane).send(request, timeoutMs, null);
+        return (CompletionStage<R>) connection(nodeId, lane, 0).send(request, timeoutMs, null);
     }
 
     @Override
     @SuppressWarnings("unchecked")
     public CompletionStage<Void> fetch(
-            int nodeId, FetchRequest request, long timeoutMs, Function<FetchResponse, CompletionStage<Void>> use) {
-        return (CompletionStage<Void>) (CompletionStage<?>)
-                connection(nodeId, Lane.BULK).send(request, timeoutMs, response -> use.apply((FetchResponse) response));
+            int nodeId,
+            int connection,
+            FetchRequest request,
+            long timeoutMs,
+            Function<FetchResponse, CompletionStage<Void>> use) {
+        return (CompletionStage<Void>) (CompletionStage<?>) connection(nodeId, Lane.BULK, connection)
+                .send(request, timeoutMs, response -> use.apply((FetchResponse) response));
     }
 
     @Override
     public void tryAnotherAddress(int nodeId, Lane lane) {
-        connection(nodeId, lane).tryAnotherAddress();
+        connection(nodeId, lane, 0).tryAnotherAddress();
     }
 
-    private PeerConnection connection(int nodeId, Lane lane) {
+    private PeerConnection connection(int nodeId, Lane lane, int number) {
         var connection = connections.computeIfAbsent(
-                new Target(nodeId, lane),
+                new Target(nodeId, lane, number),
                 target -> new PeerConnection(
-                        nodeId, lane, threads, limits, settings, () -> addresses.apply(nodeId), names));
+                        nodeId,
+                        lane,
+                        threads,
+                        lane == Lane.BULK
+                                ? bulkLoops.next(nodeId)
+                                : threads.group().next(),
+                        limits,
+                        settings,
+                        () -> addresses.apply(nodeId),
+                        names));
         if (closed) {
             // close() may have missed a connection that was created meanwhile.
             connection.close();

@@ -1,0 +1,169 @@
+package io.barnabas.broker.replication;
+
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.FetchResponse.PartitionData;
+import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.runtime.Clock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies a leader's responses to the logs of this broker: appends records, or truncates. It runs on their workers. */
+final class CopyWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
+
+    private final int leaderId;
+    private final ReplicationThrottle throttle;
+    private final Clock clock;
+    private final BiConsumer<Copy, String> pause;
+    private final Consumer<Copy> resetFetchOffset;
+
+    /**
+     * @param pause gets a partition that cannot be copied now, and the reason
+     * @param resetFetchOffset gets a partition whose fetch offset the leader does not have
+     */
+    CopyWriter(
+            int leaderId,
+            ReplicationThrottle throttle,
+            Clock clock,
+            BiConsumer<Copy, String> pause,
+            Consumer<Copy> resetFetchOffset) {
+        this.leaderId = leaderId;
+        this.throttle = throttle;
+        this.clock = clock;
+        this.pause = pause;
+        this.resetFetchOffset = resetFetchOffset;
+    }
+
+    /** Handles the part of a response that belongs to one partition. Called on its worker. */
+    void take(Copy copy, PartitionData data, Runnable finished) {
+        orPause(copy, finished, () -> {
+            var error = ErrorCode.of(data.errorCode());
+            if (!copy.isCurrent()) {
+                finished.run();
+            } else if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
+                resetFetchOffset.accept(copy);
+                finished.run();
+            } else if (error != ErrorCode.NONE) {
+                pause.accept(copy, error.toString());
+                finished.run();
+            } else if (data.divergingEpoch().epoch() >= 0) {
+                long end = commonEnd(
+                        copy.partition.log(),
+                        data.divergingEpoch().epoch(),
+                        data.divergingEpoch().endOffset());
+                copy.partition.truncateTo(end, refusal -> {
+                    if (refusal != null) {
+                        pause.accept(copy, refusal);
+                    }
+                    finished.run();
+                });
+            } else {
+                append(copy, data, finished);
+            }
+        });
+    }
+
+    private void orPause(Copy copy, Runnable finished, Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error(
+                    "Cannot store the records of {} that were fetched from broker {}. They will be fetched again",
+                    copy.partition,
+                    leaderId,
+                    e);
+            pause.accept(copy, e.toString());
+            // In the next drain, because this one may still write some of the records from the buffer of the response.
+            copy.partition.worker().execute(finished);
+        }
+    }
+
+    private void append(Copy copy, PartitionData data, Runnable finished) {
+        var fetched = data.records();
+        var records = wholeBatches(fetched == null ? ByteBuffer.allocate(0) : fetched.buffer());
+        copy.highWatermark = data.highWatermark();
+        throttle.count(copy.partition.name(), records.remaining());
+        var log = copy.partition.log().view();
+        boolean isObsolete = log.sizeBytes() == 0 || log.logEndOffset() <= data.logStartOffset();
+        // The leader keeps and sends whole batches, even if it has deleted their first records.
+        boolean overlaps = records.hasRemaining() && baseOffset(records) < log.logEndOffset();
+        if (isObsolete && (overlaps || mayDiffer(copy))) {
+            long start = overlaps ? baseOffset(records) : log.logEndOffset();
+            copy.partition.restartAt(start, refusal -> {
+                if (refusal != null) {
+                    pause.accept(copy, refusal);
+                    finished.run();
+                } else {
+                    copy.partition
+                            .worker()
+                            .execute(() -> orPause(copy, finished, () -> store(copy, data, records, finished)));
+                }
+            });
+        } else {
+            store(copy, data, records, finished);
+        }
+    }
+
+    /**
+     * Whether the last records of this log may differ from those that the leader had at the same offsets. The leader
+     * cannot compare them if it has deleted its own, because it has then also forgotten their epochs. They must not
+     * stay: after a crash, this log may begin at an earlier offset again, and consumers would read them.
+     */
+    private static boolean mayDiffer(Copy copy) {
+        var log = copy.partition.log();
+        var view = log.view();
+        return view.sizeBytes() > 0
+                && view.highWatermark() < view.logEndOffset()
+                && log.latestEpoch().orElse(-1) < copy.leaderEpoch;
+    }
+
+    private static long baseOffset(ByteBuffer batches) {
+        return batches.getLong(batches.position());
+    }
+
+    private void store(Copy copy, PartitionData data, ByteBuffer records, Runnable finished) {
+        copy.partition.appendFetched(
+                records, copy.leaderEpoch, data.highWatermark(), data.logStartOffset(), clock.nowMs(), refusal -> {
+                    if (refusal == null) {
+                        copy.errors = 0;
+                    } else {
+                        pause.accept(copy, refusal);
+                    }
+                    finished.run();
+                });
+    }
+
+    /** Leaves out the last batch if the size limit of the request has cut it off. */
+    private static ByteBuffer wholeBatches(ByteBuffer records) {
+        int end = records.position();
+        while (records.limit() - end >= RecordBatch.LOG_OVERHEAD_BYTES) {
+            long next = end + (long) RecordBatch.LOG_OVERHEAD_BYTES + records.getInt(end + Long.BYTES);
+            if (next <= end || next > records.limit()) {
+                break;
+            }
+            end = (int) next;
+        }
+        return records.limit(end);
+    }
+
+    /**
+     * Returns the offset to which this log must be truncated, because it diverges from the leader's log (KIP-595). If
+     * it still diverges afterwards, the next response says so.
+     *
+     * @param epoch the largest epoch in the leader's log that is not higher than the last epoch in this log
+     * @param endOffset the end offset of that epoch in the leader's log
+     */
+    private static long commonEnd(PartitionLog log, int epoch, long endOffset) {
+        var own = log.endOffsetForEpoch(epoch);
+        long logEnd = log.view().logEndOffset();
+        if (own.epoch() < 0) {
+            return Math.min(endOffset, logEnd);
+        }
+        return Math.min(logEnd, own.epoch() == epoch ? Math.min(own.endOffset(), endOffset) : own.endOffset());
+    }
+}

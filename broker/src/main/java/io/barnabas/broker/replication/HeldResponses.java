@@ -1,0 +1,31 @@
+package io.barnabas.broker.replication;
+
+/**
+ * Limits the memory of responses that wait for stalled writes while their fetchers continue. One such write keeps the
+ * buffer of its whole response, and Raft's snapshots need the same memory. Any thread.
+ */
+final class HeldResponses {
+    /** A small response keeps the whole buffer into which its socket was read. */
+    private static final long MIN_BYTES = 64 << 10;
+
+    private final long maxBytes;
+    private long heldBytes;
+
+    HeldResponses(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns false if there is no room. There is always room for one response, however large. */
+    synchronized boolean tryHold(long sizeBytes) {
+        long bytes = Math.max(MIN_BYTES, sizeBytes);
+        if (heldBytes > 0 && heldBytes + bytes > maxBytes) {
+            return false;
+        }
+        heldBytes += bytes;
+        return true;
+    }
+
+    synchronized void release(long sizeBytes) {
+        heldBytes -= Math.max(MIN_BYTES, sizeBytes);
+    }
+}

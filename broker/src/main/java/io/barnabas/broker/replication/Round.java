@@ -1,0 +1,27 @@
+package io.barnabas.broker.replication;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.message.FetchResponse.PartitionData;
+
+/** One Fetch request of a follower, until its response is written. Its {@link ReplicaFetcher} guards it. */
+final class Round {
+    /** The partitions that still need their part of the response. */
+    final Set<Copy> unwritten = new LinkedHashSet<>();
+    /** Completes when none does any more. */
+    final CompletableFuture<Void> written = new CompletableFuture<>();
+    /** Ends the wait of the other partitions. */
+    Timer.Deadline patience = () -> false;
+    /** The size of all records in the response. */
+    long sizeBytes;
+
+    /** Returns false if the response has named this partition already. */
+    boolean add(Copy copy, PartitionData data) {
+        var records = data.records();
+        sizeBytes += records == null ? 0 : records.sizeBytes();
+        return unwritten.add(copy);
+    }
+}

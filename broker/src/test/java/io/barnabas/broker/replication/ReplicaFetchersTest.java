@@ -1,0 +1,153 @@
+package io.barnabas.broker.replication;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.ErrorCode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** How the partitions of one leader share fetchers. Broker 1 leads and broker 2 follows, on simulated time. */
+class ReplicaFetchersTest {
+    private static final int SOON_MS = 20;
+    private static final int SECOND_MS = 1_000;
+
+    private static ReplicatedPartition cluster(Path directory, int partitions, int fetchers, int accepted) {
+        var cluster = new ReplicatedPartition(directory, 2, 1, 1, 10, fetchers);
+        cluster.acceptedFetchers = accepted;
+        for (int partition = 1; partition < partitions; partition++) {
+            cluster.leadAnother(1, partition);
+        }
+        cluster.pass(SECOND_MS);
+        return cluster;
+    }
+
+    private static void assertCommitsSoon(ReplicatedPartition cluster, int partition) {
+        var append = cluster.node(1).produce(partition, List.of("x"), true);
+        cluster.pass(SOON_MS);
+        assertEquals(ErrorCode.NONE, append.getNow(ErrorCode.REQUEST_TIMED_OUT), "partition " + partition);
+    }
+
+    @Test
+    void thePartitionsAreDividedAmongTheFetchers(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 6, 3, 64)) {
+            var sent = cluster.node(2).sent;
+            assertEquals(Set.of(0, 1, 2), sent.keySet());
+            for (var requests : sent.values()) {
+                var named = requests.stream()
+                        .flatMap(request -> request.topics().stream())
+                        .flatMap(topic -> topic.partitions().stream())
+                        .map(partition -> partition.partition());
+                assertEquals(2, named.distinct().count());
+            }
+            for (int partition = 0; partition < 6; partition++) {
+                assertCommitsSoon(cluster, partition);
+            }
+        }
+    }
+
+    @Test
+    void fetchersKeepTheirSessionsAndWaits(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 3, 3, 64)) {
+            var sent = cluster.node(2).sent;
+            sent.clear();
+            cluster.pass(10 * ReplicatedPartition.MAX_WAIT_MS);
+
+            assertEquals(3, sent.size());
+            for (var requests : sent.values()) {
+                assertTrue(requests.size() <= 10, requests.size() + " requests");
+                assertTrue(requests.stream().allMatch(request -> request.sessionEpoch() > 0));
+            }
+        }
+    }
+
+    @Test
+    void aLeaderOfAnEarlierReleaseGetsOneFetcher(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 3, 3, ParallelFetchers.acceptedBy(1, MetadataImage.EMPTY))) {
+            assertEquals(Set.of(0), cluster.node(2).sent.keySet());
+            assertCommitsSoon(cluster, 2);
+        }
+    }
+
+    @Test
+    void aFollowerCannotInventFetchers() {
+        assertEquals(ParallelFetchers.keyOf(1, ""), ParallelFetchers.keyOf(1, "fetcher 64"));
+        assertNotEquals(ParallelFetchers.keyOf(1, ""), ParallelFetchers.keyOf(1, "fetcher 63"));
+        assertNotEquals(ParallelFetchers.keyOf(2, ""), ParallelFetchers.keyOf(1, "fetcher 63"));
+    }
+
+    @Test
+    void aStalledWriteHoldsUpOnlyItsPartition(@TempDir Path directory) throws Exception {
+        try (var cluster = cluster(directory, 2, 1, 1)) {
+            var leader = cluster.node(1);
+            var follower = cluster.node(2);
+            follower.stall(0);
+            var stalled = leader.produce("first", true);
+            cluster.pass(SECOND_MS);
+
+            for (int i = 0; i < 50; i++) {
+                var unused = leader.produce("later " + i, false);
+                assertCommitsSoon(cluster, 1);
+            }
+            assertFalse(stalled.isDone(), "the follower does not have the record");
+            assertEquals(1, follower.lentResponses);
+
+            follower.endStalls();
+            cluster.pass(2 * SOON_MS);
+
+            assertEquals(ErrorCode.NONE, stalled.getNow(ErrorCode.REQUEST_TIMED_OUT));
+            assertEquals(leader.content(), follower.content());
+            assertEquals(0, follower.lentResponses);
+        }
+    }
+
+    @Test
+    void onlyTheStalledPartitionLeavesTheIsr(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 2, 1, 1)) {
+            cluster.node(2).stall(0);
+            var unused = cluster.node(1).produce("a", false);
+            cluster.pass(SECOND_MS);
+            assertCommitsSoon(cluster, 1);
+            cluster.pass(2 * ReplicatedPartition.MAX_LAG_MS);
+
+            assertEquals(List.of(1), cluster.state.isr());
+            assertTrue(cluster.node(1).partition(1).isInSync(2));
+
+            cluster.node(2).endStalls();
+            cluster.pass(SECOND_MS);
+
+            assertEquals(List.of(1, 2), cluster.state.isr());
+        }
+    }
+
+    @Test
+    void stalledWritesHoldLimitedMemory(@TempDir Path directory) {
+        var records = List.of("x".repeat(1_000_000));
+        int partitions = 50;
+        try (var cluster = cluster(directory, partitions + 1, 1, 1)) {
+            var follower = cluster.node(2);
+            for (int partition = 0; partition < partitions; partition++) {
+                follower.stall(partition);
+                var unused = cluster.node(1).produce(partition, records, false);
+                cluster.pass(SECOND_MS);
+            }
+            // As many as fit into four times replica.fetch.response.max.bytes, and the one that the fetcher waits for.
+            assertEquals(4 * (10 << 20) / 1_000_000 + 1, follower.lentResponses);
+
+            follower.endStalls();
+            cluster.pass(SECOND_MS);
+
+            assertEquals(0, follower.lentResponses);
+            for (int partition = 0; partition < partitions; partition++) {
+                assertEquals(1, follower.partition(partition).log().view().logEndOffset());
+            }
+        }
+    }
+}
