@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the Raft log in files of our own (see {@link RaftSegment}). Entries are on the disk when an append returns.
  * After a failed write, the log accepts no more entries, because it is not known what is on the disk. On a full disk,
- * an append waits if {@link MetadataSpace} has no space left. JRaft appends on one thread and reads on several. Reads
- * are rare, because JRaft keeps the newest entries in memory, so a single lock is enough.
+ * an append waits if {@link MetadataSpace} has no space left. JRaft appends on one thread and reads on several.
+ * Heartbeats and metrics read, too, so neither an append nor the truncation after a snapshot holds the lock of the
+ * readers, which is this object, while it waits for the disk.
  */
 final class FileRaftLog implements LogStorage {
     static final long SEGMENT_BYTES = 16L << 20;
@@ -37,6 +38,9 @@ final class FileRaftLog implements LogStorage {
     private final Path directory;
     private final MetadataSpace space;
     private final long segmentBytes;
+    /** Held during each change, and taken before the lock of this object. */
+    private final Object changing = new Object();
+
     private final TreeMap<Long, RaftSegment> segments = new TreeMap<>();
     private LogEntryEncoder encoder;
     private LogEntryDecoder decoder;
@@ -51,6 +55,7 @@ final class FileRaftLog implements LogStorage {
     private LogEntry lastRead;
 
     private IOException failure;
+    /** Guarded by {@link #changing}. */
     private boolean closing;
 
     /** @param segmentBytes a new segment begins when the last one has reached this size */
@@ -192,8 +197,14 @@ final class FileRaftLog implements LogStorage {
 
     /** Appends all entries, or none after a failure; JRaft then stops the node. Waits while the disk is full. */
     @Override
-    public synchronized int appendEntries(List<LogEntry> entries) {
-        if (entries.isEmpty() || failure != null) {
+    public int appendEntries(List<LogEntry> entries) {
+        synchronized (changing) {
+            return appendAll(entries);
+        }
+    }
+
+    private int appendAll(List<LogEntry> entries) {
+        if (entries.isEmpty() || failure() != null) {
             return 0;
         }
         try {
@@ -219,7 +230,11 @@ final class FileRaftLog implements LogStorage {
     private void append(long index, List<RaftSegment.NewEntry> encoded) throws IOException {
         while (true) {
             try {
-                segmentFor(index).append(encoded, space);
+                var segment = segmentFor(index);
+                segment.write(encoded, space);
+                synchronized (this) {
+                    segment.written(encoded);
+                }
                 return;
             } catch (MetadataDiskFullException e) {
                 if (closing) {
@@ -233,7 +248,7 @@ final class FileRaftLog implements LogStorage {
 
     private void awaitSpace() throws IOException {
         try {
-            wait(SPACE_WAIT_MS);
+            changing.wait(SPACE_WAIT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for space");
@@ -241,14 +256,19 @@ final class FileRaftLog implements LogStorage {
     }
 
     /** Makes appends on a full disk fail from now on, instead of waiting for space. */
-    synchronized void closing() {
-        closing = true;
-        notifyAll();
+    void closing() {
+        synchronized (changing) {
+            closing = true;
+            changing.notifyAll();
+        }
     }
 
     private RaftSegment segmentFor(long index) throws IOException {
         if (segments.isEmpty() || segments.lastEntry().getValue().sizeBytes() >= segmentBytes) {
-            segments.put(index, RaftSegment.create(space, directory, index));
+            var created = RaftSegment.create(space, directory, index);
+            synchronized (this) {
+                segments.put(index, created);
+            }
         }
         return segments.lastEntry().getValue();
     }
@@ -259,19 +279,26 @@ final class FileRaftLog implements LogStorage {
      * snapshot.
      */
     @Override
-    public synchronized boolean truncatePrefix(long firstIndexKept) {
-        try {
-            long last = getLastLogIndex();
-            while (!segments.isEmpty() && isBefore(firstIndexKept, last)) {
-                segments.firstEntry().getValue().delete();
-                segments.pollFirstEntry();
+    public boolean truncatePrefix(long firstIndexKept) {
+        synchronized (changing) {
+            try {
+                for (var oldest = takeOldest(firstIndexKept); oldest != null; oldest = takeOldest(firstIndexKept)) {
+                    oldest.delete();
+                }
+                DurableFiles.force(directory);
+                return true;
+            } catch (IOException e) {
+                return failed("be shortened", e);
             }
-            DurableFiles.force(directory);
-            firstIndex = Math.max(firstIndex, firstIndexKept);
-            return true;
-        } catch (IOException e) {
-            return failed("be shortened", e);
         }
+    }
+
+    /** Hides the entries before an index from readers. Returns the first segment if it has no others; otherwise null. */
+    private synchronized RaftSegment takeOldest(long firstIndexKept) {
+        firstIndex = Math.max(firstIndex, firstIndexKept);
+        return !segments.isEmpty() && isBefore(firstIndexKept, getLastLogIndex())
+                ? segments.pollFirstEntry().getValue()
+                : null;
     }
 
     /**
@@ -285,7 +312,13 @@ final class FileRaftLog implements LogStorage {
     }
 
     @Override
-    public synchronized boolean truncateSuffix(long lastIndexKept) {
+    public boolean truncateSuffix(long lastIndexKept) {
+        synchronized (changing) {
+            return deleteAfter(lastIndexKept);
+        }
+    }
+
+    private synchronized boolean deleteAfter(long lastIndexKept) {
         lastRead = null;
         try {
             while (!segments.isEmpty() && segments.lastKey() > lastIndexKept) {
@@ -308,7 +341,13 @@ final class FileRaftLog implements LogStorage {
      * records that index; JRaft's own storage would write an artificial entry instead.
      */
     @Override
-    public synchronized boolean reset(long nextIndex) {
+    public boolean reset(long nextIndex) {
+        synchronized (changing) {
+            return restartAt(nextIndex);
+        }
+    }
+
+    private synchronized boolean restartAt(long nextIndex) {
         lastRead = null;
         try {
             if (nextIndex <= 0) {
@@ -328,9 +367,13 @@ final class FileRaftLog implements LogStorage {
 
     /** Closes the files. {@link #getLastLogIndex} still returns the last entry afterwards. */
     @Override
-    public synchronized void shutdown() {
-        firstIndex = getLastLogIndex() + 1;
-        closeSegments();
+    public void shutdown() {
+        synchronized (changing) {
+            synchronized (this) {
+                firstIndex = getLastLogIndex() + 1;
+                closeSegments();
+            }
+        }
     }
 
     private void closeSegments() {
@@ -354,7 +397,7 @@ final class FileRaftLog implements LogStorage {
         return entry;
     }
 
-    private boolean failed(String what, Exception e) {
+    private synchronized boolean failed(String what, Exception e) {
         if (e instanceof MetadataDiskFullException) {
             LOG.error("The metadata log in {} cannot {}: {}", directory, what, e.getMessage());
         } else {

@@ -206,11 +206,12 @@ final class RaftSegment implements AutoCloseable {
     }
 
     /**
-     * Appends entries and forces them to the disk.
+     * Writes entries after the last one and forces them to the disk. Another thread may read meanwhile, because they
+     * count only after {@link #written}.
      *
      * @throws MetadataDiskFullException if there is no space; the same call can be repeated
      */
-    void append(List<NewEntry> entries, MetadataSpace space) throws IOException {
+    void write(List<NewEntry> entries, MetadataSpace space) throws IOException {
         int totalBytes = 0;
         for (var entry : entries) {
             totalBytes = Math.addExact(totalBytes, HEADER_BYTES + HEAD_BYTES + entry.bytes().length);
@@ -225,7 +226,11 @@ final class RaftSegment implements AutoCloseable {
         buffer.flip();
         space.write(channel, buffer, sizeBytes);
         channel.force(false);
-        kind = FIRST;
+    }
+
+    /** Adds the entries of the last {@link #write}. */
+    void written(List<NewEntry> entries) {
+        int kind = FIRST;
         for (var entry : entries) {
             add((byte) (kind + (entry.isConfiguration() ? CONFIGURATION : 0)), HEAD_BYTES + entry.bytes().length);
             kind = 0;

@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter;
@@ -44,7 +46,11 @@ class FileRaftLogTest {
     }
 
     private static FileRaftLog open(Path directory) {
-        var log = new FileRaftLog(directory, new MetadataSpace(directory, 0), SEGMENT_BYTES);
+        return open(directory, new MetadataSpace(directory, 0));
+    }
+
+    private static FileRaftLog open(Path directory, MetadataSpace space) {
+        var log = new FileRaftLog(directory, space, SEGMENT_BYTES);
         var options = new LogStorageOptions();
         options.setConfigurationManager(new ConfigurationManager());
         options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
@@ -87,6 +93,23 @@ class FileRaftLogTest {
         try (var found = Files.list(directory)) {
             return found.sorted().toList();
         }
+    }
+
+    /** Heartbeats and metrics ask for the last entry. */
+    @Test
+    void readsDoNotWaitForAnFsyncAndSeeOnlyDurableEntries() {
+        var disk = new FullDisk(home, 0, 1 << 20);
+        var log = open(home, disk);
+        assertTrue(log.appendEntry(entry(1, "one")));
+        var seen = new ArrayList<List<Long>>();
+        disk.beforeForce(() -> seen.add(CompletableFuture.supplyAsync(
+                        () -> List.of(log.getFirstLogIndex(), log.getLastLogIndex(), log.termOf(1), log.termOf(2)))
+                .orTimeout(30, TimeUnit.SECONDS)
+                .join()));
+        assertTrue(log.appendEntry(entry(2, "two")));
+        assertEquals(List.of(List.of(1L, 1L, TERM, 0L)), seen);
+        assertEquals("two", value(log.getEntry(2)));
+        log.shutdown();
     }
 
     /** Writes one file with three appends, which have one, three and one entries. */

@@ -19,6 +19,7 @@ final class FullDisk extends MetadataSpace {
     private final long sizeBytes;
     private volatile long othersBytes;
     private volatile boolean isFullForOneWrite;
+    private volatile Runnable beforeForce = () -> {};
 
     FullDisk(Path directory, long reserveBytes, long sizeBytes) {
         super(directory, reserveBytes);
@@ -34,6 +35,11 @@ final class FullDisk extends MetadataSpace {
     /** Other programs fill the disk, and delete their data just after the next write has failed. */
     void fillForOneWrite() {
         isFullForOneWrite = true;
+    }
+
+    /** Runs this before each fsync of a file. */
+    void beforeForce(Runnable step) {
+        beforeForce = step;
     }
 
     /** The other programs delete their data. */
@@ -111,6 +117,7 @@ final class FullDisk extends MetadataSpace {
 
         @Override
         public void force(boolean metaData) throws IOException {
+            beforeForce.run();
             channel.force(metaData);
         }
 
