@@ -16,9 +16,9 @@ final class Settling {
 
     // Guarded by this object.
     private final ArrayDeque<Round> awaited = new ArrayDeque<>();
-    private Round current = new Round();
-    private long done;
-    private Timer.Deadline patience;
+    private Round current = new Round(0);
+    /** Null while nothing is awaited. */
+    private Patience patience;
 
     Settling(Timer timer) {
         this.timer = timer;
@@ -32,16 +32,24 @@ final class Settling {
             try {
                 change.run();
             } finally {
-                update(() -> {
-                    round.open--;
-                    done++;
-                });
+                update(() -> ended(round));
             }
         };
     }
 
+    private void ended(Round round) {
+        if (round.open == 0) {
+            // Nobody waits for it any more.
+            return;
+        }
+        round.open--;
+        if (patience != null) {
+            patience.firstSpared = Math.min(patience.firstSpared, round.number);
+        }
+    }
+
     /**
-     * Completes when all changes so far have run, or when no change has ended for a second. A later stage does not
+     * Completes when all changes so far have run, or when none of them has ended for a second. A later stage does not
      * complete before these conditions hold for the earlier ones.
      */
     CompletionStage<Void> settled() {
@@ -49,7 +57,7 @@ final class Settling {
         update(() -> {
             current.settled = settled;
             awaited.add(current);
-            current = new Round();
+            current = new Round(current.number + 1);
         });
         return settled;
     }
@@ -58,30 +66,54 @@ final class Settling {
         var reached = new ArrayList<Round>(0);
         synchronized (this) {
             step.run();
-            while (!awaited.isEmpty() && awaited.peek().open <= 0) {
+            while (!awaited.isEmpty() && awaited.peek().open == 0) {
                 reached.add(awaited.poll());
             }
             if (!awaited.isEmpty() && patience == null) {
-                long doneBefore = done;
-                patience = timer.schedule(PATIENCE_MS, () -> update(() -> giveUpUnlessBeyond(doneBefore)));
+                var next = new Patience(current.number);
+                next.deadline = timer.schedule(PATIENCE_MS, () -> update(() -> giveUp(next)));
+                patience = next;
             } else if (awaited.isEmpty() && patience != null) {
-                patience.cancel();
+                patience.deadline.cancel();
                 patience = null;
             }
         }
         reached.forEach(round -> round.settled.complete(null));
     }
 
-    private void giveUpUnlessBeyond(long doneBefore) {
+    private void giveUp(Patience ended) {
+        if (ended != patience) {
+            // It was cancelled too late.
+            return;
+        }
         patience = null;
-        if (done == doneBefore) {
-            awaited.forEach(round -> round.open = 0);
+        for (var round : awaited) {
+            if (round.number < ended.firstSpared) {
+                round.open = 0;
+            }
         }
     }
 
     /** The changes between two calls of {@link #settled}. */
     private static final class Round {
+        private final long number;
         private int open;
         private CompletableFuture<Void> settled;
+
+        private Round(long number) {
+            this.number = number;
+        }
+    }
+
+    /** One second of waiting. */
+    private static final class Patience {
+        /** The oldest round that has advanced or begun in this second. Later ones may only be queued behind it. */
+        private long firstSpared;
+
+        private Timer.Deadline deadline;
+
+        private Patience(long firstSpared) {
+            this.firstSpared = firstSpared;
+        }
     }
 }

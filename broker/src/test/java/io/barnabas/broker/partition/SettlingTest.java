@@ -42,6 +42,30 @@ class SettlingTest {
         assertTrue(third.isDone());
     }
 
+    /** A stalled disk causes such changes itself, because its replicas leave the ISR. */
+    @Test
+    void laterChangesDoNotProlongTheWaitForAStuckOne() {
+        var unused = settling.counting(() -> {});
+        var settled = settled();
+        settling.counting(() -> {}).run();
+        var later = settled();
+        alarms.poll().run();
+        assertTrue(settled.isDone() && later.isDone());
+    }
+
+    @Test
+    void aChangeBehindAStuckOneGetsItsOwnTime() {
+        var unused = settling.counting(() -> {});
+        var first = settled();
+        var young = settling.counting(() -> {});
+        var second = settled();
+        alarms.poll().run();
+        assertTrue(first.isDone());
+        assertFalse(second.isDone());
+        young.run();
+        assertTrue(second.isDone());
+    }
+
     @Test
     void aStuckChangeIsAwaitedOnlyWhileOthersEnd() {
         var stuck = settling.counting(() -> {});
