@@ -67,7 +67,10 @@ final class IoLoop extends SingleThreadIoEventLoop {
     /** Own thread only, also during a job. Runs the job after the current I/O events. */
     void add(Job job) {
         jobs.add(job);
-        if (!isPosted) {
+        if (standIn != null) {
+            // The stand-in may be asleep, and the running job may stall again.
+            sendJobsElsewhere();
+        } else if (!isPosted) {
             isPosted = true;
             execute(runJobs);
         }
@@ -130,11 +133,15 @@ final class IoLoop extends SingleThreadIoEventLoop {
     }
 
     private void turn() {
+        sendJobsElsewhere();
+        runIo();
+        runAllTasks(BUDGET_NANOS);
+    }
+
+    private void sendJobsElsewhere() {
         for (var job = jobs.poll(); job != null; job = jobs.poll()) {
             job.runElsewhere();
         }
-        runIo();
-        runAllTasks(BUDGET_NANOS);
     }
 
     /** The baton must be passed on whatever happens, or the loop would stand still for ever. */

@@ -56,7 +56,7 @@ final class StallWatch implements AutoCloseable {
     private void watch() {
         var seen = marks();
         while (!isClosed) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            awaitNextLook();
             var now = marks();
             for (int i = 0; i < now.length; i++) {
                 if (now[i] == seen[i] && Baton.liesDown(now[i])) {
@@ -65,6 +65,14 @@ final class StallWatch implements AutoCloseable {
             }
             boolean isQuiet = Arrays.equals(now, seen) && Arrays.stream(now).noneMatch(Baton::liesDown);
             seen = isQuiet ? sleep(now) : now;
+        }
+    }
+
+    /** A late {@link #wake} ends one wait early, and a job that has just begun would then look stalled. */
+    private void awaitNextLook() {
+        long dueNanos = System.nanoTime() + LOOK_NANOS;
+        for (long leftNanos = LOOK_NANOS; leftNanos > 0 && !isClosed; leftNanos = dueNanos - System.nanoTime()) {
+            LockSupport.parkNanos(leftNanos);
         }
     }
 

@@ -76,6 +76,26 @@ class IoThreadsTest {
     }
 
     @Test
+    void aJobOfAStalledJobDoesNotWaitForIt() throws Exception {
+        var disk = new Semaphore(0);
+        var caused = new Noted(0, () -> {});
+        var stalled = post(new Noted(0, () -> {
+            disk.acquireUninterruptibly();
+            threads.execute(caused);
+            disk.acquireUninterruptibly();
+        }));
+        try {
+            Wait.until(() -> stalled.isStalled);
+            loop.submit(() -> {}).get();
+            disk.release();
+            Wait.until(caused.place::isDone);
+            assertEquals(ELSEWHERE, caused.place.join());
+        } finally {
+            disk.release(2);
+        }
+    }
+
+    @Test
     void tasksKeepTheirOrderAcrossHandOvers() throws Exception {
         int[] unguarded = new int[1];
         var outOfOrder = new AtomicInteger();
