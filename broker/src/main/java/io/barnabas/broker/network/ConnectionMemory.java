@@ -6,5 +6,10 @@ package io.barnabas.broker.network;
  * @param frames for what they receive
  * @param messages for their parsed requests
  * @param unsent for their responses
+ * @param appends how much of the frames belongs to unanswered Produce requests
  */
-record ConnectionMemory(RequestMemory frames, MessageMemory messages, UnsentResponses unsent) {}
+record ConnectionMemory(RequestMemory frames, MessageMemory messages, UnsentResponses unsent, AppendBacklog appends) {
+    ConnectionMemory(RequestMemory frames, MessageMemory messages, UnsentResponses unsent) {
+        this(frames, messages, unsent, new AppendBacklog(frames));
+    }
+}

@@ -38,6 +38,9 @@ final class Exchange {
 
     WireWriter encoded;
     Throwable failure;
+    /** Whether there is too little memory for the request to wait for a stalled disk. */
+    boolean mustNotStall;
+
     boolean closes;
     boolean done;
 
@@ -87,6 +90,9 @@ final class Exchange {
         if (!request.body().gaveViews()) {
             // The request may wait for many minutes, and other requests need the memory.
             releaseBytes();
+        }
+        if (mustNotStall && request.handler().wouldStall(request.context(), parsed)) {
+            throw new StalledRequestException();
         }
         message = parsed;
         long bytes = request.body().heapBytes();

@@ -13,6 +13,7 @@ import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.MessageTooLargeException;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes requests to their handlers and sends the responses in the order of the requests. As in Kafka, the requests of
- * a connection are handled one after the other. Only appends may overlap. The next request waits, and nothing more is
+ * a connection are handled one after the other. Only appends may overlap, unless the {@link AppendBacklog} is full.
+ * The next request waits, and nothing more is
  * read, while too many appends or too many of their bytes are in progress, or while the client does not read its
  * responses, or while the {@link Throttle} pauses it. Everything runs on the connection's thread, except the requests that {@link RequestThreads} takes. All
  * responses that are ready in one turn of that thread are sent with one flush.
@@ -42,6 +44,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private final Quotas quotas;
     private final ArrayDeque<Exchange> unanswered = new ArrayDeque<>(4);
     private MessageMemory messages;
+    private AppendBacklog backlog;
     private UnsentResponses.Account unsent;
     private FrameDecoder source;
     private ChannelHandlerContext context;
@@ -52,6 +55,11 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
 
     private boolean isNode;
     private long unansweredBytes;
+    /** The part of {@link #unansweredBytes} that belongs to Produce requests. */
+    private long appendBytes;
+    /** Whether a request was not handled. No later one may be, because its records would overtake. */
+    private boolean hasGap;
+
     private boolean flushPosted;
 
     ResponseSequencer(
@@ -67,6 +75,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         this.requestThreads = requestThreads;
         this.unsent = limits.ofClients().unsent().of(channel);
         this.messages = limits.ofClients().messages();
+        this.backlog = limits.ofClients().appends();
         this.closings = limits.closings();
         this.nanoTime = limits.nanoTime();
     }
@@ -80,6 +89,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     void use(ConnectionMemory memory) {
         isNode = true;
         messages = memory.messages();
+        backlog = memory.appends();
         unsent = memory.unsent().of(context.channel());
     }
 
@@ -99,7 +109,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         return waiting == null
                 && unanswered.size() < MAX_REQUESTS
                 && unansweredBytes < MAX_REQUEST_BYTES
-                && (unanswered.isEmpty() || unanswered.peekLast().overlaps())
+                && (unanswered.isEmpty() || (unanswered.peekLast().overlaps() && !backlog.isFull()))
                 && mayBegin();
     }
 
@@ -145,7 +155,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
      * other requests are dropped.
      */
     private void endWith(Exchange exchange) {
-        if (exchange.overlaps() && (throttle == null || throttle.lets(exchange))) {
+        if (exchange.overlaps() && !hasGap && (throttle == null || throttle.lets(exchange))) {
             begin(exchange);
         } else {
             exchange.release();
@@ -153,8 +163,10 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(Exchange exchange) {
+        // Behind other requests, it would keep its memory until they are answered.
+        exchange.mustNotStall = unanswered.isEmpty() && backlog.isFull();
         unanswered.add(exchange);
-        unansweredBytes += exchange.requestBytes();
+        addUnanswered(exchange, exchange.requestBytes());
         if (throttle != null) {
             exchange.charge = throttle.begins(exchange);
         }
@@ -162,6 +174,14 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             requestThreads.execute(() -> handle(exchange));
         } else {
             handle(exchange);
+        }
+    }
+
+    private void addUnanswered(Exchange exchange, int bytes) {
+        unansweredBytes += bytes;
+        if (exchange.api() == ApiKey.PRODUCE) {
+            backlog.changed(appendBytes, appendBytes + bytes);
+            appendBytes += bytes;
         }
     }
 
@@ -207,6 +227,10 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         if (failure instanceof CloseConnection) {
             LOG.info("Closing the connection from {}: {}", context.channel().remoteAddress(), failure.getMessage());
             exchange.closes = true;
+        } else if (failure instanceof StalledRequestException) {
+            closings.closing(context.channel().remoteAddress(), failure.getMessage());
+            exchange.closes = true;
+            hasGap = true;
         } else if (failure instanceof MalformedMessageException || failure instanceof MessageTooLargeException) {
             closings.closing(context.channel().remoteAddress(), failure.getMessage());
             exchange.closes = true;
@@ -227,7 +251,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         boolean wrote = false;
         for (Exchange next = unanswered.peek(); next != null && next.done; next = unanswered.peek()) {
             unanswered.poll();
-            unansweredBytes -= next.requestBytes();
+            addUnanswered(next, -next.requestBytes());
             wrote |= send(next);
         }
         if (wrote && !flushPosted) {

@@ -29,6 +29,9 @@ public final class Worker implements Executor {
     /** A drain counts at most this long, so that one pause of the collector is soon forgotten. */
     private static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long NO_DRAIN = Long.MIN_VALUE;
+
     private final TopicPartition name;
     private final Workers workers;
     private final Drain drain = new Drain();
@@ -45,7 +48,8 @@ public final class Worker implements Executor {
     /** A moving average of the drains, without their wait for the journal. */
     private long expectedNanos;
 
-    private long beganNanos;
+    /** When the current drain began to run, or to wait for a thread of the lane. */
+    private volatile long beganNanos = NO_DRAIN;
 
     Worker(TopicPartition name, Workers workers, Lane lane) {
         this.name = name;
@@ -70,6 +74,12 @@ public final class Worker implements Executor {
     /** True on the thread that is running this worker's tasks now. */
     public boolean isOwner() {
         return owner == Thread.currentThread();
+    }
+
+    /** Whether the current drain has taken more than a second so far. Any thread. */
+    public boolean isStalled() {
+        long sinceNanos = beganNanos;
+        return sinceNanos != NO_DRAIN && workers.nanoTime() - sinceNanos > STALLED_NANOS;
     }
 
     /** Throws if the calling thread is not running a task of this worker. */
@@ -181,6 +191,7 @@ public final class Worker implements Executor {
             last.forEach(this::run);
             last.clear();
         }
+        beganNanos = NO_DRAIN;
         owner = null;
         if (!newest.compareAndSet(RUNNING, null)) {
             // More tasks were posted meanwhile. They get a drain of their own, so that others have their turn.
@@ -232,6 +243,7 @@ public final class Worker implements Executor {
 
         @Override
         public void runElsewhere() {
+            beganNanos = workers.nanoTime();
             lane.execute(name, () -> {
                 runTasks();
                 commit();

@@ -56,6 +56,14 @@ public interface Handler<Q extends ApiMessage> {
     CompletionStage<? extends ApiMessage> handle(RequestContext context, Q request);
 
     /**
+     * Whether the request would wait for a disk that is stalled now. Asked only while memory is short. If so, the request
+     * is not handled, and its connection is closed.
+     */
+    default boolean wouldStall(RequestContext context, Q request) {
+        return false;
+    }
+
+    /**
      * The response that reports {@code error} for the whole request, in the form that Kafka uses for this API. If it is
      * null, the connection is closed.
      */

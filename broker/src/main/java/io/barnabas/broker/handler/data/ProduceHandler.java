@@ -20,6 +20,7 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.broker.transactions.PartitionVerifier;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ProduceRequest;
@@ -146,6 +147,23 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
             call.limitWait(appends, transactions.timer(), request.timeoutMs());
         }
         return call.answer();
+    }
+
+    @Override
+    public boolean wouldStall(RequestContext context, ProduceRequest request) {
+        for (TopicProduceData topic : request.topicData()) {
+            String name = nameOf(topic, context.apiVersion());
+            if (name == null || !context.allowsQuietly(Operation.WRITE, ResourceType.TOPIC, name)) {
+                continue;
+            }
+            for (PartitionProduceData data : topic.partitionData()) {
+                var partition = partitions.find(new TopicPartition(name, data.index()));
+                if (partition != null && partition.worker().isStalled()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Refuses the whole request. Nothing of it has been appended. */
