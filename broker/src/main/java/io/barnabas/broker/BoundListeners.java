@@ -15,6 +15,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.NetworkSettings;
+import io.barnabas.broker.network.SocketBuffers;
 
 /**
  * The listeners of a broker or a controller. Remembers the ports that were bound, because the advertised addresses need
@@ -37,7 +38,21 @@ final class BoundListeners {
         return new NetworkSettings(
                 config.socketRequestMaxBytes(),
                 config.connectionsMaxIdleMs(),
-                config.intValue("socket.listen.backlog.size"));
+                config.intValue("socket.listen.backlog.size"),
+                new SocketBuffers(
+                        bufferBytes(config, "socket.send.buffer.bytes"),
+                        bufferBytes(config, "socket.receive.buffer.bytes")));
+    }
+
+    /** For the connections that a broker opens to other brokers. */
+    static SocketBuffers buffersToBrokers(BrokerConfig config) {
+        return new SocketBuffers(
+                SocketBuffers.KERNELS_CHOICE, bufferBytes(config, "replica.socket.receive.buffer.bytes"));
+    }
+
+    /** Kafka's defaults are not used, because they limit a distant client to a few megabytes per second. */
+    private static int bufferBytes(BrokerConfig config, String key) {
+        return config.isSet(key) ? config.intValue(key) : SocketBuffers.KERNELS_CHOICE;
     }
 
     /** Binds the ports. Clients are not served yet. */

@@ -74,7 +74,8 @@ final class RealEnvironment implements BrokerEnvironment {
                     limits.maxRequestBytes());
         }
         peerSettings = PeerSettings.of("broker-" + config.nodeId(), Build.read().version())
-                .securedBy(security.toBrokers());
+                .securedBy(security.toBrokers())
+                .with(BoundListeners.buffersToBrokers(config));
     }
 
     /** Binds the ports; clients are not served yet. */

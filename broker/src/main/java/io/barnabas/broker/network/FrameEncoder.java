@@ -16,7 +16,7 @@ import io.netty.channel.ChannelHandlerContext;
 
 /**
  * Encodes responses to clients, and requests to other nodes: size, header, body. Records in files are sent directly from
- * the files (sendfile), or under TLS by {@link TlsWrites}.
+ * the files (sendfile), unless they are few ({@link GatheredRegion}) or must be encrypted ({@link TlsWrites}).
  */
 public final class FrameEncoder {
     private static final int FIRST_BYTES = 256;
@@ -65,22 +65,38 @@ public final class FrameEncoder {
      * @return how many bytes wait in memory, not in files
      */
     public static int write(ChannelHandlerContext context, WireWriter encoded) {
-        int queuedBytes = 0;
         List<Chunk> chunks = encoded.chunks();
+        var head = ((Chunk.Bytes) chunks.get(0)).buffer();
+        head.putInt(head.position(), encoded.sizeBytes() - Integer.BYTES);
+        boolean mayGather = chunks.size() > 1 && !TlsWrites.isOf(context.channel());
+        int queuedBytes = 0;
+        int unwritten = 0;
+        boolean gathers = false;
         for (int i = 0; i < chunks.size(); i++) {
-            if (chunks.get(i) instanceof Chunk.Bytes bytes) {
-                var buffer = bytes.buffer();
-                if (i == 0) {
-                    buffer.putInt(buffer.position(), encoded.sizeBytes() - Integer.BYTES);
-                }
-                queuedBytes += buffer.remaining();
-                context.write(Unpooled.wrappedBuffer(buffer), context.voidPromise());
+            if (!(chunks.get(i) instanceof Chunk.FileRange range)) {
+                queuedBytes += chunks.get(i).sizeBytes();
+            } else if (mayGather && GatheredRegion.suits(range)) {
+                gathers = true;
             } else {
-                var range = (Chunk.FileRange) chunks.get(i);
+                write(context, chunks, unwritten, i, gathers);
                 context.write(region(range), context.voidPromise());
+                unwritten = i + 1;
+                gathers = false;
             }
         }
+        write(context, chunks, unwritten, chunks.size(), gathers);
         return queuedBytes;
+    }
+
+    /** @param gathers false if all these chunks are in memory */
+    private static void write(ChannelHandlerContext context, List<Chunk> chunks, int from, int to, boolean gathers) {
+        if (gathers) {
+            context.write(new GatheredRegion(chunks.subList(from, to), context.alloc()), context.voidPromise());
+            return;
+        }
+        for (int i = from; i < to; i++) {
+            context.write(Unpooled.wrappedBuffer(((Chunk.Bytes) chunks.get(i)).buffer()), context.voidPromise());
+        }
     }
 
     private static LeasedRegion region(Chunk.FileRange range) {

@@ -22,11 +22,17 @@ final class LeasedRegion extends DefaultFileRegion {
 
     /** Appends the bytes from an offset in this range to a buffer, for connections that cannot use sendfile. */
     void copyTo(ByteBuf target, long offset, int bytes) throws IOException {
+        copy(source, position() + offset, bytes, target);
+    }
+
+    /** Appends bytes of a file to a buffer. Precondition: it has room for them. */
+    static void copy(FileSource source, long position, int bytes, ByteBuf target) throws IOException {
         for (int copied = 0; copied < bytes; ) {
-            int read = target.writeBytes(source.channel(), position() + offset + copied, bytes - copied);
+            int read = source.read(target.internalNioBuffer(target.writerIndex(), bytes - copied), position + copied);
             if (read < 0) {
                 throw new EOFException("The log file was truncated while it was sent");
             }
+            target.writerIndex(target.writerIndex() + read);
             copied += read;
         }
     }

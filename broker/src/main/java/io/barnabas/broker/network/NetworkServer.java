@@ -65,7 +65,8 @@ public final class NetworkServer implements AutoCloseable {
         if (address.isUnresolved()) {
             throw new IOException(ListenFailure.unresolved(LISTENERS, host));
         }
-        var bound = new ServerBootstrap()
+        var bound = settings.buffers()
+                .applyTo(new ServerBootstrap())
                 .group(threads.group())
                 .channel(threads.serverChannel())
                 .option(ChannelOption.SO_BACKLOG, settings.backlog())
@@ -74,6 +75,7 @@ public final class NetworkServer implements AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
+                .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, GatheredRegion.MEMORY)
                 .childOption(ChannelOption.ALLOCATOR, threads.buffers())
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override

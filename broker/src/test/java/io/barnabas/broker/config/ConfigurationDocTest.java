@@ -37,10 +37,7 @@ class ConfigurationDocTest {
                     "background.threads queued.max.*"
                             + " delete.records.purgatory.purge.interval.requests"
                             + " fetch.purgatory.purge.interval.requests producer.purgatory.purge.interval.requests"),
-            new Subject(
-                    "connections",
-                    "socket.connection.setup.* socket.receive.buffer.bytes socket.send.buffer.bytes"
-                            + " replica.socket.receive.buffer.bytes controller.socket.timeout.ms request.timeout.ms"),
+            new Subject("connections", "socket.connection.setup.* controller.socket.timeout.ms request.timeout.ms"),
             new Subject(
                     "coordinators",
                     "group.coordinator.append.linger.ms group.coordinator.background.threads"

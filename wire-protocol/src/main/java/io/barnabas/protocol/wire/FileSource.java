@@ -1,6 +1,7 @@
 package io.barnabas.protocol.wire;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
@@ -9,6 +10,16 @@ import java.nio.channels.FileChannel;
  */
 public interface FileSource {
     FileChannel channel() throws IOException;
+
+    /** Reads like {@link FileChannel#read(ByteBuffer, long)}. */
+    default int read(ByteBuffer target, long position) throws IOException {
+        return channel().read(target, position);
+    }
+
+    /** Whether {@link #read} has the bytes in memory, while the channel would have to get them from the disk. */
+    default boolean isLoaded() {
+        return false;
+    }
 
     void release();
 }

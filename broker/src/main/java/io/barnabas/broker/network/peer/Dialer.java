@@ -107,7 +107,8 @@ final class Dialer {
         }
         var first = Greeting.of(nodeId, address, settings, asksForLogin);
         greeting = first;
-        new Bootstrap()
+        settings.buffers()
+                .applyTo(new Bootstrap())
                 .group(loop)
                 .channel(threads.clientChannel())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)

@@ -1,5 +1,7 @@
 package io.barnabas.broker.network.peer;
 
+import io.barnabas.broker.network.SocketBuffers;
+
 /**
  * The settings of connections to other nodes.
  *
@@ -19,7 +21,8 @@ public record PeerSettings(
         int maxInFlightBytes,
         long maxIdleMs,
         String clusterId,
-        PeerSecurity security) {
+        PeerSecurity security,
+        SocketBuffers buffers) {
     /**
      * More than any batch that a follower may have to copy, but less than the size that the first letters of a text
      * stand for, such as an HTTP response.
@@ -31,7 +34,15 @@ public record PeerSettings(
 
     public PeerSettings(
             String clientId, String softwareVersion, int maxResponseBytes, int maxInFlightBytes, long maxIdleMs) {
-        this(clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, null, PeerSecurity.NONE);
+        this(
+                clientId,
+                softwareVersion,
+                maxResponseBytes,
+                maxInFlightBytes,
+                maxIdleMs,
+                null,
+                PeerSecurity.NONE,
+                SocketBuffers.OF_KERNEL);
     }
 
     public static PeerSettings of(String clientId, String softwareVersion) {
@@ -40,12 +51,19 @@ public record PeerSettings(
 
     /** The same settings for connections that are kept only if the intended node of this cluster answers. */
     public PeerSettings inCluster(String id) {
-        return new PeerSettings(clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, id, security);
+        return new PeerSettings(
+                clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, id, security, buffers);
     }
 
     /** The same settings for a listener with TLS or SASL. */
     public PeerSettings securedBy(PeerSecurity proof) {
         return new PeerSettings(
-                clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, clusterId, proof);
+                clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, clusterId, proof, buffers);
+    }
+
+    /** The same settings with other socket buffers. */
+    public PeerSettings with(SocketBuffers sizes) {
+        return new PeerSettings(
+                clientId, softwareVersion, maxResponseBytes, maxInFlightBytes, maxIdleMs, clusterId, security, sizes);
     }
 }
