@@ -1,6 +1,7 @@
 package io.barnabas.storage.index;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 
 import io.barnabas.storage.file.LeasedFile;
@@ -14,7 +15,9 @@ public final class OffsetIndex extends SortedEntries {
     public static final int ENTRY_SIZE_BYTES = 8;
 
     private final long baseOffset;
-    private long lastOffset;
+    private volatile long lastOffset;
+    /** Weak, so that an index that is no longer read needs no heap. Null after a truncation. */
+    private volatile WeakReference<IndexExcerpts> excerpts;
 
     public OffsetIndex(LeasedFile file, long baseOffset, int entriesOnDisk) {
         super(file, ENTRY_SIZE_BYTES, entriesOnDisk);
@@ -35,15 +38,40 @@ public final class OffsetIndex extends SortedEntries {
             return;
         }
         next().putInt((int) (offset - baseOffset)).putInt(position);
-        added();
         lastOffset = offset;
+        added();
     }
 
     /** Position of a batch at or before this offset, where a scan for the offset can start. Thread-safe. */
     public int positionBefore(long offset) throws IOException {
         long target = Math.min(offset - baseOffset, Integer.MAX_VALUE);
-        Integer position = floor(target, (buffer, at) -> buffer.getInt(at + 4));
+        // Taken before the search, so that what is found during a truncation is forgotten with it.
+        var known = excerpts();
+        int remembered = known.floor(target);
+        if (remembered != IndexExcerpts.UNKNOWN) {
+            return remembered;
+        }
+        Integer position = floor(target, (buffer, at) -> {
+            known.add(buffer, at, lastKey());
+            return buffer.getInt(at + 4);
+        });
         return position == null ? 0 : position;
+    }
+
+    /** The key of the last complete entry, for a reader that has found an entry. Without appends, all are complete. */
+    private long lastKey() {
+        long last = lastOffset;
+        return last < 0 ? Integer.MAX_VALUE : last - baseOffset;
+    }
+
+    private IndexExcerpts excerpts() {
+        var reference = excerpts;
+        var known = reference == null ? null : reference.get();
+        if (known == null) {
+            known = new IndexExcerpts();
+            excerpts = new WeakReference<>(known);
+        }
+        return known;
     }
 
     /** Last offset of the first indexed batch that starts at or after a position; −1 if there is none. Thread-safe. */
@@ -84,13 +112,21 @@ public final class OffsetIndex extends SortedEntries {
 
     /** Removes the entries at or above an offset. Only the log's owner may call this. */
     public void truncateTo(long offset) throws IOException {
-        truncateToEntries(countUpTo(offset - 1 - baseOffset));
+        keep(countUpTo(offset - 1 - baseOffset));
         lastOffset = entries() == 0 ? -1 : lastOffset();
     }
 
     /** Removes all entries. Only the log's owner may call this. */
     public void clear() throws IOException {
-        truncateToEntries(0);
+        keep(0);
         lastOffset = -1;
+    }
+
+    private void keep(int count) throws IOException {
+        try {
+            truncateToEntries(count);
+        } finally {
+            excerpts = null;
+        }
     }
 }

@@ -119,7 +119,31 @@ final class LogReader {
 
     private static BatchTail.Place find(LogView view, int index, long offset) throws IOException {
         var recent = view.recent(index, offset);
-        return recent != null ? recent : view.segment(index).find(offset, view.sizeBytes(index));
+        if (recent != null) {
+            return recent;
+        }
+        var segment = view.segment(index);
+        var exact = startingAt(segment, offset, view.sizeBytes(index));
+        return exact != null ? exact : segment.find(offset, view.sizeBytes(index));
+    }
+
+    /**
+     * The batch that begins with this offset, for which most fetches ask; null if there is none, or if anything is
+     * unusual. Unlike {@link Segment#find}, this checks the index entry without a read of its own.
+     */
+    private static BatchTail.Place startingAt(Segment segment, long offset, int limit) throws IOException {
+        int from = limit == 0 ? 0 : segment.offsetIndex().positionBefore(offset);
+        if (from < 0 || from >= limit) {
+            return null;
+        }
+        try (var headers = new BatchHeaders(segment.log(), from, limit)) {
+            while (headers.next() && headers.baseOffset() >= segment.baseOffset() && headers.baseOffset() <= offset) {
+                if (headers.baseOffset() == offset) {
+                    return new BatchTail.Place(headers.position(), headers.endPosition());
+                }
+            }
+            return null;
+        }
     }
 
     /** Position in a segment at which the records at or above the offset {@code limit} begin. */
@@ -138,6 +162,9 @@ final class LogReader {
      */
     private static List<AbortedTransaction> aborted(LogView view, int index, long fetchOffset, int endPosition)
             throws IOException {
+        if (!hasAborted(view, index)) {
+            return List.of();
+        }
         long indexed =
                 endPosition < view.sizeBytes(index) ? view.segment(index).offsetAtOrAfterPosition(endPosition) : -1;
         long upperBound = indexed >= 0 ? indexed : view.endOffset(index);
@@ -148,6 +175,15 @@ final class LogReader {
             }
         }
         return found;
+    }
+
+    private static boolean hasAborted(LogView view, int firstIndex) {
+        for (int i = firstIndex; i < view.segmentCount(); i++) {
+            if (!view.segment(i).transactionIndex().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The first record at or after the log start whose timestamp is at or above the given one. */

@@ -26,7 +26,8 @@ public final class BatchHeaders implements AutoCloseable {
     private final LeasedFile file;
     private final FileChannel channel;
     private final int limit;
-    private final ByteBuffer block;
+    private final int leastBytes;
+    private ByteBuffer block;
     private int blockPosition;
     private int nextPosition;
     private int position;
@@ -37,19 +38,21 @@ public final class BatchHeaders implements AutoCloseable {
      * @param limit end of the last whole batch that may be seen
      */
     public BatchHeaders(LeasedFile file, int position, int limit) throws IOException {
-        this(file, position, limit, BLOCK_BYTES);
+        this(file, position, limit, HEADER_SIZE_BYTES);
     }
 
     /**
      * @param position start of a batch
      * @param limit end of the last whole batch that may be seen
-     * @param readBytes how many bytes to read at a time; choose many if many small batches follow each other
+     * @param readBytes how many bytes to read at a time, at least; choose many if many small batches follow each other
      */
     public BatchHeaders(LeasedFile file, int position, int limit, int readBytes) throws IOException {
         this.file = file;
+        this.position = position;
         this.nextPosition = position;
         this.limit = limit;
         this.block = ByteBuffer.allocate(readBytes).limit(0);
+        this.leastBytes = readBytes;
         this.channel = file.acquire();
     }
 
@@ -64,10 +67,12 @@ public final class BatchHeaders implements AutoCloseable {
         if (limit - nextPosition < HEADER_SIZE_BYTES) {
             return false;
         }
+        int lastBytes = nextPosition - position;
         position = nextPosition;
         at = position - blockPosition;
         if (at < 0 || at + HEADER_SIZE_BYTES > block.limit()) {
-            load();
+            // Reading ahead only helps if batches are small. The one before is the best guess.
+            load(lastBytes > 0 && lastBytes < BLOCK_BYTES ? Math.max(BLOCK_BYTES, leastBytes) : leastBytes);
             at = 0;
         }
         int sizeBytes = sizeBytes();
@@ -93,12 +98,15 @@ public final class BatchHeaders implements AutoCloseable {
         }
         position = nextPosition;
         at = 0;
-        load();
+        load(HEADER_SIZE_BYTES);
         return sizeBytes() < HEADER_SIZE_BYTES;
     }
 
-    private void load() throws IOException {
-        block.clear().limit(Math.min(block.capacity(), limit - position));
+    private void load(int bytes) throws IOException {
+        if (block.capacity() < bytes) {
+            block = ByteBuffer.allocate(bytes);
+        }
+        block.clear().limit(Math.min(bytes, limit - position));
         blockPosition = position;
         while (block.hasRemaining()) {
             if (channel.read(block, (long) position + block.position()) < 0) {
