@@ -13,6 +13,7 @@ import io.barnabas.broker.controlplane.lifecycle.DirectoryAssignments;
 import io.barnabas.broker.controlplane.publisher.Compaction;
 import io.barnabas.broker.controlplane.publisher.ReplicationQuotas;
 import io.barnabas.broker.handler.data.AlterReplicaLogDirsHandler;
+import io.barnabas.broker.handler.data.ColdReads;
 import io.barnabas.broker.handler.data.CompactionProgressHandler;
 import io.barnabas.broker.handler.data.DeleteRecordsHandler;
 import io.barnabas.broker.handler.data.DescribeLogDirsHandler;
@@ -135,7 +136,7 @@ final class ReplicasPart {
                         leaderThrottle,
                         timer,
                         clock,
-                        readers,
+                        ColdReads.of(logs.directories(), environment::diskThreads, clock),
                         config.fetchMaxBytes()),
                 new ListOffsetsHandler(partitions, cluster, readers),
                 new CompactionProgressHandler(partitions),

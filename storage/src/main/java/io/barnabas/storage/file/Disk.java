@@ -27,6 +27,15 @@ public interface Disk {
     /** Opens a file for reading and writing, positioned at 0, and creates it empty if it is absent. */
     FileChannel openOrCreate(Path file) throws IOException;
 
+    /**
+     * Opens a file for reads that bypass the page cache. Their positions, sizes and buffers must be aligned to blocks.
+     *
+     * @return empty, or an exception, if the file system cannot do this
+     */
+    default Optional<FileChannel> openDirect(Path file) throws IOException {
+        return Optional.empty();
+    }
+
     boolean exists(Path path);
 
     boolean isDirectory(Path path);

@@ -33,6 +33,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public Optional<FileChannel> openDirect(Path file) throws IOException {
+        return DirectFile.open(file);
+    }
+
+    @Override
     public boolean exists(Path path) {
         return Files.exists(path);
     }

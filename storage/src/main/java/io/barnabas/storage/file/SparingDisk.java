@@ -53,6 +53,12 @@ final class SparingDisk implements Disk {
         return open(() -> disk.openOrCreate(file));
     }
 
+    /** Closes no other file, because the caller can do without this one. */
+    @Override
+    public Optional<FileChannel> openDirect(Path file) throws IOException {
+        return disk.openDirect(file);
+    }
+
     @Override
     public List<String> list(Path directory) throws IOException {
         return open(() -> disk.list(directory));

@@ -77,9 +77,18 @@ public final class LogView {
         return size;
     }
 
-    /** Whether a read at this offset finds its batch without touching the disk. */
-    public boolean isRecent(long offset) {
-        return offset >= logEndOffset || tail.find(tailCount, offset) != null;
+    /** Whether a read at this offset finds its batch without touching the disk, at most so far from the log's end. */
+    public boolean isNearEnd(long offset, int maxBytes) {
+        var place = tail.find(tailCount, offset);
+        return place != null && activeSizeBytes - place.endPosition() <= maxBytes;
+    }
+
+    /** Estimates the offset that lies so many bytes after another one. The result is at most the end of its segment. */
+    public long offsetAfter(long offset, long bytes) {
+        int index = segmentOf(offset);
+        long offsets = endOffset(index) - segments[index].baseOffset();
+        double share = (double) bytes / Math.max(1, sizeBytes(index));
+        return Math.min(endOffset(index), offset + 1 + (long) (Math.min(1, share) * offsets));
     }
 
     long limit(ReadIsolation isolation) {

@@ -14,6 +14,7 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.runtime.Clock;
 
 /**
@@ -64,20 +65,25 @@ final class FetchCall implements Waiters.Waiter {
     }
 
     void start(Timer timer) {
-        var recent = reader.readRecent(context, scope.toRead(), limits);
-        if (recent != null) {
-            runStep(() -> begin(recent, timer));
-            return;
+        var pass = newPass();
+        var directory = pass.readOn(coldReads);
+        if (directory.isEmpty()) {
+            runStep(() -> begin(pass.found(), timer));
+        } else {
+            coldReads.threads(directory.get()).execute(() -> readCold(pass, directory.get(), timer));
         }
-        coldReads.threads().execute(() -> readCold(timer));
     }
 
-    private void readCold(Timer timer) {
+    private void readCold(FetchPass pass, LogDirectory directory, Timer timer) {
         try {
-            var fetched = read();
-            coldReads.warm(fetched);
-            context.thread().execute(() -> runStep(() -> begin(fetched, timer)));
+            var next = pass.readOnIn(directory, coldReads);
+            if (next.isEmpty()) {
+                context.thread().execute(() -> runStep(() -> begin(pass.found(), timer)));
+            } else {
+                coldReads.threads(next.get()).execute(() -> readCold(pass, next.get(), timer));
+            }
         } catch (RuntimeException | Error e) {
+            pass.drop();
             answer.completeExceptionally(e);
         }
     }
@@ -110,7 +116,11 @@ final class FetchCall implements Waiters.Waiter {
     }
 
     private List<FetchedPartition> read() {
-        return reader.read(context, scope.toRead(), limits);
+        return newPass().readAll(coldReads);
+    }
+
+    private FetchPass newPass() {
+        return new FetchPass(context, scope.toRead(), limits, reader, clock);
     }
 
     private boolean satisfied(List<FetchedPartition> fetched) {

@@ -63,12 +63,7 @@ public final class FetchHandler implements Handler<FetchRequest> {
     /** The last request of each fetcher of each follower, until it is answered. */
     private final Map<Long, FetchCall> ofFollowers = new ConcurrentHashMap<>();
 
-    /**
-     * @param nearest finds replicas in the rack of a consumer
-     * @param throttle limits how fast followers copy throttled partitions
-     * @param readers runs reads that may wait for a disk
-     * @param maxBytes {@code fetch.max.bytes}: the largest response, unless its first batch alone is larger
-     */
+    /** With the same threads for the reads of all log directories. */
     public FetchHandler(
             Partitions partitions,
             FetchSessions sessions,
@@ -79,13 +74,32 @@ public final class FetchHandler implements Handler<FetchRequest> {
             Clock clock,
             Executor readers,
             int maxBytes) {
+        this(partitions, sessions, cluster, nearest, throttle, timer, clock, new ColdReads(readers, clock), maxBytes);
+    }
+
+    /**
+     * @param nearest finds replicas in the rack of a consumer
+     * @param throttle limits how fast followers copy throttled partitions
+     * @param coldReads runs reads that may wait for a disk
+     * @param maxBytes {@code fetch.max.bytes}: the largest response, unless its first batch alone is larger
+     */
+    public FetchHandler(
+            Partitions partitions,
+            FetchSessions sessions,
+            Cluster cluster,
+            NearestReplicas nearest,
+            ReplicationThrottle throttle,
+            Timer timer,
+            Clock clock,
+            ColdReads coldReads,
+            int maxBytes) {
         this.partitions = partitions;
         this.reader = new FetchReader(partitions, cluster, nearest, throttle);
         this.sessions = sessions;
         this.cluster = cluster;
         this.timer = timer;
         this.clock = clock;
-        this.coldReads = new ColdReads(readers, clock);
+        this.coldReads = coldReads;
         this.maxBytes = maxBytes;
     }
 

@@ -2,6 +2,7 @@ package io.barnabas.broker.handler.data;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
@@ -35,7 +36,7 @@ final class FetchReader {
      * If responses keep too many files open, further records are copied into memory: at most this much of a partition,
      * and none once a response has this much.
      */
-    private static final int MAX_COPIED_BYTES = 1 << 20;
+    static final int MAX_COPIED_BYTES = 1 << 20;
 
     private final Partitions partitions;
     private final Cluster cluster;
@@ -72,50 +73,19 @@ final class FetchReader {
     }
 
     /**
-     * Reads the targets in order until {@code maxBytes} are found. The first target that has records returns at least
-     * one batch, however large.
+     * Reads one target.
+     *
+     * @param left how many bytes the response may still take
+     * @param mayRead is asked before the log is read
+     * @return null if {@code mayRead} says no
      */
-    List<FetchedPartition> read(RequestContext context, List<FetchTarget> targets, FetchLimits limits) {
-        return read(context, targets, limits, false);
-    }
-
-    /**
-     * Like {@link #read}, but without waiting for the disk. Returns null if the records of a target may not be in
-     * memory.
-     */
-    List<FetchedPartition> readRecent(RequestContext context, List<FetchTarget> targets, FetchLimits limits) {
-        return read(context, targets, limits, true);
-    }
-
-    private List<FetchedPartition> read(
-            RequestContext context, List<FetchTarget> targets, FetchLimits limits, boolean onlyRecent) {
-        var found = new ArrayList<FetchedPartition>(targets.size());
-        int left = limits.maxBytes();
-        int copiedBytes = 0;
-        boolean atLeastOneBatch = true;
-        for (FetchTarget target : targets) {
-            var one = read(context, target, limits, left, atLeastOneBatch, onlyRecent);
-            if (one == null) {
-                found.forEach(FetchedPartition::drop);
-                return null;
-            }
-            found.add(one);
-            if (one.sizeBytes() > 0) {
-                atLeastOneBatch = false;
-                copiedBytes += one.isInMemory() ? one.sizeBytes() : 0;
-                left = copiedBytes >= MAX_COPIED_BYTES ? 0 : Math.max(0, left - one.sizeBytes());
-            }
-        }
-        return found;
-    }
-
-    private FetchedPartition read(
+    FetchedPartition read(
             RequestContext context,
             FetchTarget target,
             FetchLimits limits,
             int left,
             boolean atLeastOneBatch,
-            boolean onlyRecent) {
+            BiPredicate<Partition, FetchTarget> mayRead) {
         if (target.topic() == null) {
             target.topic(cluster.topicName(target.topicId()));
         }
@@ -162,9 +132,7 @@ final class FetchReader {
                 return new FetchedPartition(target, partition, data, end(view, fetcher.isolation()));
             }
         }
-        if (onlyRecent
-                && !partition.log().view().isRecent(target.offset())
-                && !partition.pageCache().expectsHit()) {
+        if (!mayRead.test(partition, target)) {
             return null;
         }
         try {

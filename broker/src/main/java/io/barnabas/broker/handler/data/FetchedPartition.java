@@ -21,6 +21,12 @@ record FetchedPartition(FetchTarget target, Partition partition, PartitionData d
         return data.records().chunks().get(0) instanceof Chunk.Bytes;
     }
 
+    /** Whether the records were read past the page cache, into buffers. Precondition: there are records. */
+    boolean isLoaded() {
+        return data.records().chunks().get(0) instanceof Chunk.FileRange range
+                && range.source().isLoaded();
+    }
+
     long highWatermark() {
         return data.highWatermark();
     }
