@@ -24,6 +24,8 @@ public final class Bench {
     private static final int WARM_UP_LIMIT_S = 180;
     private static final int TRAFFIC_S = 10;
     private static final int TRANSACTIONS_S = 5;
+    private static final int MEMORY_LIMIT_MIB = 1024;
+    private static final int QUICK_MEMORY_LIMIT_MIB = 640;
     /** A strong reference. Without it, the logger could be collected and lose its level. */
     private static final Logger QUIET = Logger.getLogger("org.apache.kafka");
 
@@ -99,6 +101,8 @@ public final class Bench {
         fresh("restart", Restart::afterKill, 0);
         fresh("failover", Failover::run, 0);
         fresh("catch-up", (product, folder, into) -> CatchUp.coldData(product, folder, into, warmUp), 0);
+        int limitMib = scale < 1 ? QUICK_MEMORY_LIMIT_MIB : MEMORY_LIMIT_MIB;
+        fresh("backlog", (product, folder, into) -> Backlog.run(product, folder, into, warmUp, limitMib), 0);
         System.out.println();
         Stream.of(figures, ofAcls).filter(some -> !some.isEmpty()).forEach(some -> System.out.print(some.table()));
         var file = Files.createDirectories(Path.of(System.getProperty("bench.results", "target/bench")))

@@ -55,6 +55,22 @@ final class Contender implements AutoCloseable {
         return contender;
     }
 
+    /** Starts a broker behind the words of a launcher, with another heap. */
+    static Contender startedBy(List<String> launcher, List<String> heap, Product product, Path home)
+            throws IOException {
+        var options = Stream.concat(jvmOptions(product).stream(), heap.stream()).toList();
+        var node = new ChildBroker(product, home, BenchSettings.with(Map.of()), options);
+        node.launchBy(launcher);
+        var contender = new Contender(List.of(node));
+        try {
+            contender.start();
+        } catch (IOException | RuntimeException e) {
+            contender.close();
+            throw e;
+        }
+        return contender;
+    }
+
     /** Formats and configures a broker without starting it. */
     static Contender prepared(Product product, Path home) throws IOException {
         // This delay is the default of both products. Other tests set it to 0.

@@ -37,6 +37,26 @@ final class Latency {
         figures.add(name + ", p99.9, ms", contender.product(), at(nanos, 0.999));
     }
 
+    /** The 99th percentiles of the times until a record is acknowledged, and until a consumer has it. */
+    record P99(double producerMs, double consumerMs) {}
+
+    static void warmUpConsumer(Contender contender) {
+        withConsumer(contender, WARM_UP_PER_SECOND / 4, WARM_UP_PER_SECOND);
+    }
+
+    static P99 withConsumer(Contender contender) {
+        return withConsumer(contender, PER_SECOND, PER_SECOND * SECONDS);
+    }
+
+    private static P99 withConsumer(Contender contender, int perSecond, int count) {
+        var consumer = TailConsumer.start(contender, TOPIC, count);
+        var acknowledged = measure(contender, perSecond, count);
+        var consumed = consumer.join();
+        Arrays.sort(acknowledged);
+        Arrays.sort(consumed);
+        return new P99(at(acknowledged, 0.99), at(consumed, 0.99));
+    }
+
     private static double at(long[] sorted, double part) {
         return sorted[(int) Math.min(sorted.length - 1, Math.ceil(part * sorted.length) - 1)] / 1e6;
     }
@@ -54,7 +74,7 @@ final class Latency {
                 }
                 int index = i;
                 producer.send(
-                        new ProducerRecord<>(TOPIC, 0, null, value),
+                        new ProducerRecord<>(TOPIC, 0, TailConsumer.key(dueNanos), value),
                         (metadata, failure) ->
                                 nanos.set(index, failure == null ? System.nanoTime() - dueNanos : Long.MAX_VALUE));
             }

@@ -323,6 +323,11 @@ public final class ChildBroker implements AutoCloseable {
         launcher.addAll(List.of("sh", "-c", "ulimit -n " + count + " && exec \"$@\"", "sh"));
     }
 
+    /** Puts words before the broker's command from its next start on. They must end with exec, to keep the pid. */
+    public void launchBy(List<String> words) {
+        launcher.addAll(words);
+    }
+
     /**
      * Makes file permissions apply to the broker from its next start on, even if root runs the tests. The broker then
      * runs as root without privileges. Unlike another user, it can still read the class path.
