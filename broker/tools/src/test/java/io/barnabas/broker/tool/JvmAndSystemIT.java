@@ -82,6 +82,14 @@ class JvmAndSystemIT {
         assertEquals(3_072 * MIB, heap("-XX:MaxRAM=64g -Xmx3g"));
     }
 
+    @Test
+    void theUsersSizesReplaceThoseForTheMachine() throws Exception {
+        for (var variable : List.of("KAFKA_HEAP_OPTS", "KAFKA_OPTS", "JAVA_TOOL_OPTIONS")) {
+            assertFalse(flags(variable, "-Xmx48m").contains("InitialRAMPercentage"), variable);
+        }
+        assertTrue(flags("KAFKA_OPTS", "-Xmn100m -Xms300m").contains("-XX:NewSize=" + 100 * MIB + " "));
+    }
+
     private long heap(String options) throws Exception {
         var found = Pattern.compile("-XX:MaxHeapSize=(\\d+)").matcher(flags("KAFKA_OPTS", options));
         assertTrue(found.find());
