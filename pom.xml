@@ -69,6 +69,7 @@
     <!-- Verifies the tokens of OAUTHBEARER, as in Kafka. -->
     <jose4j.version>0.9.7</jose4j.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <lincheck.version>3.7</lincheck.version>
     <junit.version>5.14.1</junit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.4.1</archunit.version>
@@ -307,6 +308,12 @@
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.lincheck</groupId>
+        <artifactId>lincheck</artifactId>
+        <version>${lincheck.version}</version>
         <scope>test</scope>
       </dependency>
       <dependency>

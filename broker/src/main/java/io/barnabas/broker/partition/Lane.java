@@ -1,6 +1,5 @@
 package io.barnabas.broker.partition;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -25,9 +24,8 @@ final class Lane {
     /** Of the one thread that commits. */
     private final GroupCommit commit;
 
-    // Guarded by this object.
-    private List<Worker> awaitingJournal = new ArrayList<>();
-    private boolean commits;
+    private final JournalQueue<Worker> awaitingJournal =
+            new JournalQueue<>(work -> execute(JOURNAL, work), this::commitAll);
 
     Lane(Executor threads, SlowWrites writes, GroupCommit commit) {
         this.threads = threads;
@@ -70,34 +68,13 @@ final class Lane {
 
     /** Makes the written records of a worker durable, together with those of all others that wait by then. */
     void journal(Worker worker) {
-        synchronized (this) {
-            awaitingJournal.add(worker);
-            if (commits) {
-                return;
-            }
-            commits = true;
-        }
-        execute(JOURNAL, this::commitAll);
+        awaitingJournal.add(worker);
     }
 
-    private void commitAll() {
-        List<Worker> group;
-        synchronized (this) {
-            group = awaitingJournal;
-            awaitingJournal = new ArrayList<>();
-        }
+    private Runnable commitAll(List<Worker> group) {
         group.forEach(worker -> worker.addTo(commit));
         var durable = makeDurable();
-        boolean hasMore;
-        synchronized (this) {
-            hasMore = !awaitingJournal.isEmpty();
-            commits = hasMore;
-        }
-        // The next fsync runs while this thread sends the responses.
-        if (hasMore) {
-            execute(JOURNAL, this::commitAll);
-        }
-        group.forEach(worker -> worker.journaled(durable));
+        return () -> group.forEach(worker -> worker.journaled(durable));
     }
 
     private Set<LogDirectory> makeDurable() {
