@@ -78,6 +78,7 @@ final class ReplicasPart {
                 broker -> activeEpochOf(broker, context.image().get()),
                 leader -> ParallelFetchers.acceptedBy(leader, context.image().get()),
                 request -> context.controller().ask(request).thenApply(ControllerChannel.Answer::response),
+                environment.ioThreads(),
                 timer,
                 environment.clock(),
                 context.telemetry()));

@@ -42,6 +42,7 @@ record ConnectionPipeline(
         var admission = new Admission(limits.count(), role, secured != null, closings, () -> {
             frames.use(limits.ofNodes().frames());
             responses.use(limits.ofNodes());
+            Cork.addTo(channel);
         });
         responses.source(frames);
 

@@ -21,19 +21,29 @@ public final class FrameReads implements RecvByteBufAllocator {
     private final RecvByteBufAllocator others = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_A_TURN);
     private final Supplier<ByteBuf> targets;
     private final BooleanSupplier isShortOfMemory;
+    private final boolean endsWithFrame;
 
     public FrameReads(FrameDecoder frames) {
-        this(frames::target, frames::isShortOfMemory);
+        this(frames::target, frames::isShortOfMemory, false);
     }
 
-    private FrameReads(Supplier<ByteBuf> targets, BooleanSupplier isShortOfMemory) {
+    private FrameReads(Supplier<ByteBuf> targets, BooleanSupplier isShortOfMemory, boolean endsWithFrame) {
         this.targets = targets;
         this.isShortOfMemory = isShortOfMemory;
+        this.endsWithFrame = endsWithFrame;
+    }
+
+    /**
+     * For a connection on which a large frame is rarely followed at once by another. A read that fills a frame's buffer
+     * then ends the turn, because the next one would find nothing. If there is more, the next turn reads it.
+     */
+    public static FrameReads ofResponses(FrameDecoder frames) {
+        return new FrameReads(frames::target, frames::isShortOfMemory, true);
     }
 
     /** For a connection with TLS, whose bytes must be decrypted before they go into a frame. */
     static FrameReads ofCiphertext(BooleanSupplier isShortOfMemory) {
-        return new FrameReads(() -> null, isShortOfMemory);
+        return new FrameReads(() -> null, isShortOfMemory, false);
     }
 
     @Override
@@ -43,6 +53,8 @@ public final class FrameReads implements RecvByteBufAllocator {
 
     private final class IntoFrames implements ExtendedHandle {
         private final ExtendedHandle others;
+        /** Whether the current read may complete a frame, after which nothing more is read in this turn. */
+        private boolean mayBeLast;
 
         IntoFrames(ExtendedHandle others) {
             this.others = others;
@@ -51,6 +63,7 @@ public final class FrameReads implements RecvByteBufAllocator {
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
             var target = targets.get();
+            mayBeLast = endsWithFrame && target != null && target.writableBytes() == target.maxWritableBytes();
             if (target != null) {
                 return target.retain();
             }
@@ -97,12 +110,12 @@ public final class FrameReads implements RecvByteBufAllocator {
 
         @Override
         public boolean continueReading() {
-            return others.continueReading();
+            return !mayBeLast && others.continueReading();
         }
 
         @Override
         public boolean continueReading(UncheckedBooleanSupplier maybeMoreData) {
-            return others.continueReading(maybeMoreData);
+            return !mayBeLast && others.continueReading(maybeMoreData);
         }
 
         @Override

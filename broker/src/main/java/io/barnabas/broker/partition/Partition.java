@@ -437,7 +437,13 @@ public final class Partition {
         uncommitted.completeBelow(log.view().highWatermark());
         int newBytes = advanced ? committedBytes : 0;
         if (writtenBytes > 0 || newBytes > 0) {
-            waiters.advanced(writtenBytes, newBytes, newStableBytes(newBytes, before, log.view()));
+            waiters.advanced(
+                    followers == null ? writtenBytes : 0, newBytes, newStableBytes(newBytes, before, log.view()));
+        }
+        if (writtenBytes > 0 && followers != null) {
+            // Their fetches know of the records now, but are woken later. A follower that is woken for the first
+            // partition of a Produce request would need a second round trip for the others.
+            replication.afterOtherWrites(() -> waiters.advanced(writtenBytes, 0, 0));
         }
     }
 

@@ -58,4 +58,9 @@ public interface Replication {
      * Partition#isrAnswered} must be called on the partition's worker when the controller has answered.
      */
     void changeIsr(Partition partition, int leaderEpoch, int partitionEpoch, List<InSyncReplica> isr);
+
+    /** Runs a short task when this thread has run the workers that wait for it now. It may be run at once. */
+    default void afterOtherWrites(Runnable task) {
+        task.run();
+    }
 }

@@ -13,6 +13,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.job.Jobs;
 import io.barnabas.broker.partition.InSyncReplica;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
@@ -42,6 +43,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     private final Peers peers;
     private final ToLongFunction<Integer> activeEpochs;
     private final IsrChanges isrChanges;
+    private final Jobs ioThreads;
     private final Timer timer;
     private final Clock clock;
     private final IntUnaryOperator acceptedFetchers;
@@ -73,6 +75,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
             ToLongFunction<Integer> activeEpochs,
             IntUnaryOperator acceptedFetchers,
             Function<AlterPartitionRequest, CompletionStage<AlterPartitionResponse>> controller,
+            Jobs ioThreads,
             Timer timer,
             Clock clock,
             Telemetry telemetry) {
@@ -82,6 +85,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
         this.acceptedFetchers = acceptedFetchers;
         this.held = new HeldResponses(MAX_HELD_RESPONSES * settings.maxBytes());
         this.isrChanges = new IsrChanges(settings.brokerId(), settings.brokerEpoch(), controller, timer, telemetry);
+        this.ioThreads = ioThreads;
         this.timer = timer;
         this.clock = clock;
         this.throttle = new ReplicationThrottle(clock);
@@ -104,6 +108,11 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     @Override
     public long activeEpoch(int brokerId) {
         return activeEpochs.applyAsLong(brokerId);
+    }
+
+    @Override
+    public void afterOtherWrites(Runnable task) {
+        ioThreads.execute(new ShortJob(task));
     }
 
     @Override

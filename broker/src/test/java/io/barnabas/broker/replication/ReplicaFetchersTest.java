@@ -69,6 +69,23 @@ class ReplicaFetchersTest {
     }
 
     @Test
+    void theWritesOfOneTurnShareAResponse(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 2, 1, 1)) {
+            cluster.otherWritesMs = 5;
+            cluster.node(2).sent.clear();
+            var first = cluster.node(1).produce(0, List.of("a"), true);
+            cluster.pass(1);
+            var second = cluster.node(1).produce(1, List.of("b"), true);
+            cluster.pass(SOON_MS);
+
+            assertTrue(first.isDone() && second.isDone());
+            assertEquals(
+                    List.of(1),
+                    cluster.node(2).sent.values().stream().map(List::size).toList());
+        }
+    }
+
+    @Test
     void aLeaderOfAnEarlierReleaseGetsOneFetcher(@TempDir Path directory) {
         try (var cluster = cluster(directory, 3, 3, ParallelFetchers.acceptedBy(1, MetadataImage.EMPTY))) {
             assertEquals(Set.of(0), cluster.node(2).sent.keySet());

@@ -106,6 +106,8 @@ final class ReplicatedPartition implements AutoCloseable {
     Consumer<FetchResponse> onTheWay = response -> {};
     /** How many changes were refused because a broker has restarted since it had caught up. */
     int ineligible;
+    /** How long an I/O thread needs for the other workers of its turn. */
+    long otherWritesMs;
     /** How many fetchers of a follower the leaders tell apart. */
     int acceptedFetchers = Integer.MAX_VALUE;
 
@@ -314,6 +316,7 @@ final class ReplicatedPartition implements AutoCloseable {
                     this::activeEpoch,
                     leader -> acceptedFetchers,
                     ReplicatedPartition.this::alterPartition,
+                    job -> post(otherWritesMs, job),
                     timer,
                     clock,
                     telemetry);

@@ -219,7 +219,7 @@ final class PeerConnection {
         var frames = new FrameDecoder(settings.maxResponseBytes(), limits.peerMemory(), () -> true, next);
         if (!settings.security().protocol().usesTls()) {
             // Under TLS, this would put encrypted bytes into the frames.
-            channel.config().setRecvByteBufAllocator(new FrameReads(frames));
+            channel.config().setRecvByteBufAllocator(FrameReads.ofResponses(frames));
         }
         channel.pipeline().addLast(new IdleCloser(settings.maxIdleMs(), limits.nanoTime()), frames, next);
     }
