@@ -3,8 +3,9 @@ package io.barnabas.storage.dir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Map;
 
 import io.barnabas.storage.file.StorageException;
 
@@ -14,53 +15,59 @@ import io.barnabas.storage.file.StorageException;
  * them.
  */
 public final class DeferredDeletes {
-    private record Entry(LogDirectory directory, List<Path> paths, long dueMs) {}
+    private record Entry(LogDirectory directory, Path path, long dueMs) {}
 
-    private final ConcurrentLinkedQueue<Entry> entries = new ConcurrentLinkedQueue<>();
+    /** By the directory that holds the path, so that a renamed partition need not search those of all others. */
+    private final Map<Path, List<Entry>> entries = new LinkedHashMap<>();
 
     public void add(LogDirectory directory, List<Path> paths, long dueMs) {
-        entries.add(new Entry(directory, List.copyOf(paths), dueMs));
+        paths.forEach(path -> add(new Entry(directory, path, dueMs)));
     }
 
-    /** Must be called after a directory was renamed in which files wait for their deletion. */
-    public void moved(Path from, Path to) {
-        for (var entry : entries) {
-            if (entry.paths().stream().anyMatch(path -> path.startsWith(from)) && entries.remove(entry)) {
-                var paths = entry.paths().stream()
-                        .map(path -> path.startsWith(from) ? to.resolve(from.relativize(path)) : path)
-                        .toList();
-                entries.add(new Entry(entry.directory(), paths, entry.dueMs()));
+    private synchronized void add(Entry entry) {
+        entries.computeIfAbsent(entry.path().getParent(), parent -> new ArrayList<>())
+                .add(entry);
+    }
+
+    /** Must be called after the directory of a partition was renamed, because files in it may wait for their deletion. */
+    public synchronized void moved(Path from, Path to) {
+        var inside = entries.remove(from);
+        if (inside != null) {
+            for (var entry : inside) {
+                add(new Entry(entry.directory(), to.resolve(entry.path().getFileName()), entry.dueMs()));
             }
         }
     }
 
     /** Deletes everything that is due. If a deletion fails, the log directory goes offline. */
     public void run(long nowMs) {
-        var later = new ArrayList<Entry>();
-        for (var entry = entries.poll(); entry != null; entry = entries.poll()) {
-            if (entry.dueMs() > nowMs) {
-                later.add(entry);
-            } else if (entry.directory().isOnline()) {
-                if (!delete(entry)) {
-                    later.add(entry);
-                }
+        for (var entry : takeDue(nowMs)) {
+            if (entry.directory().isOnline() && !delete(entry)) {
+                add(entry);
             }
         }
-        entries.addAll(later);
+    }
+
+    private synchronized List<Entry> takeDue(long nowMs) {
+        var due = new ArrayList<Entry>();
+        for (var inside : entries.values()) {
+            inside.stream().filter(entry -> entry.dueMs() <= nowMs).forEach(due::add);
+            inside.removeIf(entry -> entry.dueMs() <= nowMs);
+        }
+        entries.values().removeIf(List::isEmpty);
+        return due;
     }
 
     /** Returns false if the deletion must be tried again later. */
     private static boolean delete(Entry entry) {
-        for (var path : entry.paths()) {
-            try {
-                entry.directory().disk().deleteRecursively(path);
-            } catch (StorageException e) {
-                return true;
-            } catch (IOException e) {
-                entry.directory().failUnlessOutOfDescriptors("Cannot delete " + path, e);
-                return !entry.directory().isOnline();
-            }
+        try {
+            entry.directory().disk().deleteRecursively(entry.path());
+            return true;
+        } catch (StorageException e) {
+            return true;
+        } catch (IOException e) {
+            entry.directory().failUnlessOutOfDescriptors("Cannot delete " + entry.path(), e);
+            return !entry.directory().isOnline();
         }
-        return true;
     }
 }

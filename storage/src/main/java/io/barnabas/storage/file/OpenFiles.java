@@ -1,7 +1,8 @@
 package io.barnabas.storage.file;
 
 import java.nio.file.Path;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -14,7 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class OpenFiles {
     private final Disk disk;
     private final int limit;
-    private final ConcurrentLinkedQueue<LeasedFile> candidates = new ConcurrentLinkedQueue<>();
+    /** A queue, from which a discarded file can be removed without a search. Guarded by itself. */
+    private final Set<LeasedFile> candidates = new LinkedHashSet<>();
+
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger inResponses = new AtomicInteger();
 
@@ -42,15 +45,42 @@ public final class OpenFiles {
     }
 
     private void closeUnused() {
+        closeDownTo(0);
+    }
+
+    private void closeDownTo(int wanted) {
         // Each file is tried twice, because the first attempt only clears the mark of a recently used file.
-        for (int attempts = 2 * candidates.size(); attempts > 0; attempts--) {
-            var candidate = candidates.poll();
+        for (int attempts = 2 * candidateCount(); attempts > 0 && open.get() > wanted; attempts--) {
+            var candidate = pollCandidate();
             if (candidate == null) {
                 return;
             }
             if (!candidate.tryEvict()) {
-                candidates.add(candidate);
+                addCandidate(candidate);
             }
+        }
+    }
+
+    private int candidateCount() {
+        synchronized (candidates) {
+            return candidates.size();
+        }
+    }
+
+    private void addCandidate(LeasedFile file) {
+        synchronized (candidates) {
+            candidates.add(file);
+        }
+    }
+
+    private LeasedFile pollCandidate() {
+        synchronized (candidates) {
+            if (candidates.isEmpty()) {
+                return null;
+            }
+            var oldest = candidates.iterator().next();
+            candidates.remove(oldest);
+            return oldest;
         }
     }
 
@@ -63,18 +93,8 @@ public final class OpenFiles {
         if (fresh) {
             open.incrementAndGet();
         }
-        candidates.add(file);
-        int attempts = 2 * limit;
-        while (open.get() > limit && attempts-- > 0) {
-            var candidate = candidates.poll();
-            if (candidate == null) {
-                return;
-            }
-            if (candidate.tryEvict()) {
-                continue;
-            }
-            candidates.add(candidate);
-        }
+        addCandidate(file);
+        closeDownTo(limit);
     }
 
     /** Counts one more file that responses keep open. Returns false if there are too many. */
@@ -95,6 +115,8 @@ public final class OpenFiles {
     }
 
     void forget(LeasedFile file) {
-        candidates.remove(file);
+        synchronized (candidates) {
+            candidates.remove(file);
+        }
     }
 }

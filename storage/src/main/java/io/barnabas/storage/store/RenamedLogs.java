@@ -1,6 +1,7 @@
 package io.barnabas.storage.store;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +62,7 @@ final class RenamedLogs {
      * Runs an action that makes all names in a directory durable, and then forgets the names that were known before.
      */
     void forced(LogDirectory directory, Force force) throws IOException {
-        var names = Set.copyOf(names(directory));
+        var names = new HashSet<>(names(directory));
         force.run();
         names(directory).removeIf(names::contains);
     }
