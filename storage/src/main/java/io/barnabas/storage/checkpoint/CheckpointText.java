@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import io.barnabas.storage.file.Disk;
 
@@ -16,6 +17,7 @@ import io.barnabas.storage.file.Disk;
 public final class CheckpointText {
     private static final String VERSION = "0";
     private static final int HEADER_LINES = 2;
+    private static final Pattern SPACE = Pattern.compile("\\s+");
 
     private CheckpointText() {}
 
@@ -47,7 +49,7 @@ public final class CheckpointText {
         }
         var entries = new ArrayList<String[]>(lines.size() - HEADER_LINES);
         for (var line : lines.subList(HEADER_LINES, lines.size())) {
-            var fields = line.split("\\s+");
+            var fields = SPACE.split(line);
             if (fields.length != fieldsPerEntry) {
                 throw damaged(file, "the line '" + line + "' should have " + fieldsPerEntry + " fields");
             }

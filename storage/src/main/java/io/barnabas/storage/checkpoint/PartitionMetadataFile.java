@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.file.Disk;
@@ -16,6 +17,7 @@ import io.barnabas.storage.file.Disk;
 public final class PartitionMetadataFile {
     public static final String FILE = "partition.metadata";
     private static final int LINES = 2;
+    private static final Pattern SEPARATOR = Pattern.compile(":\\s+");
 
     private PartitionMetadataFile() {}
 
@@ -55,7 +57,7 @@ public final class PartitionMetadataFile {
     }
 
     private static String value(Path file, String line) throws IOException {
-        var fields = line.split(":\\s+");
+        var fields = SEPARATOR.split(line);
         if (fields.length != 2) {
             throw CheckpointText.damaged(file, "the line '" + line + "' should be a name and a value");
         }

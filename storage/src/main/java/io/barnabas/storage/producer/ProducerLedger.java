@@ -415,7 +415,13 @@ public final class ProducerLedger {
      * Deletes the snapshots that belong to no segment, except the one of a clean shutdown. Call this before loading.
      */
     public void deleteStraySnapshots(Collection<Long> segmentBaseOffsets) throws IOException {
-        snapshots.deleteStray(segmentBaseOffsets);
+        snapshots.deleteStray(segmentBaseOffsets, snapshots.list());
+    }
+
+    /** Like the other {@code deleteStraySnapshots}, for a caller that has just listed the directory. */
+    public void deleteStraySnapshots(Collection<Long> segmentBaseOffsets, Collection<String> fileNames)
+            throws IOException {
+        snapshots.deleteStray(segmentBaseOffsets, fileNames);
     }
 
     /** Renames the snapshot of a segment being deleted to {@code .deleted}; the caller deletes it with the segment. */

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -20,6 +19,7 @@ final class ProducerSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
     private static final String SUFFIX = ".snapshot";
     private static final String DELETED_SUFFIX = ".deleted";
+    private static final int DIGITS = 20;
 
     private final Disk disk;
     private Path directory;
@@ -42,22 +42,29 @@ final class ProducerSnapshots {
 
     private TreeSet<Long> offsets() throws IOException {
         if (offsets == null) {
-            var found = new TreeSet<Long>();
-            if (disk.isDirectory(directory)) {
-                for (var name : disk.list(directory)) {
-                    var offset = offsetOf(name);
-                    if (offset.isPresent()) {
-                        // Earlier releases wrote the digits of the JVM's language, such as Arabic ones.
-                        if (name.charAt(0) > '9') {
-                            disk.rename(directory.resolve(name), file(offset.getAsLong()));
-                        }
-                        found.add(offset.getAsLong());
-                    }
-                }
-            }
-            offsets = found;
+            offsets = offsetsIn(list());
         }
         return offsets;
+    }
+
+    /** The names of all files in the directory. */
+    List<String> list() throws IOException {
+        return disk.isDirectory(directory) ? disk.list(directory) : List.of();
+    }
+
+    private TreeSet<Long> offsetsIn(Collection<String> names) throws IOException {
+        var found = new TreeSet<Long>();
+        for (var name : names) {
+            var offset = offsetOf(name);
+            if (offset.isPresent()) {
+                // Earlier releases wrote the digits of the JVM's language, such as Arabic ones.
+                if (name.charAt(0) > '9') {
+                    disk.rename(directory.resolve(name), file(offset.getAsLong()));
+                }
+                found.add(offset.getAsLong());
+            }
+        }
+        return found;
     }
 
     private static OptionalLong offsetOf(String name) {
@@ -72,7 +79,8 @@ final class ProducerSnapshots {
     }
 
     private Path file(long offset) {
-        return directory.resolve(String.format(Locale.ROOT, "%020d", offset) + SUFFIX);
+        var digits = Long.toString(offset);
+        return directory.resolve("0".repeat(DIGITS - digits.length()) + digits + SUFFIX);
     }
 
     OptionalLong latest() throws IOException {
@@ -184,9 +192,9 @@ final class ProducerSnapshots {
      * Deletes the snapshots that belong to no segment. Keeps the newest one if no segment is newer, because a clean
      * shutdown wrote it.
      */
-    void deleteStray(Collection<Long> segmentBases) throws IOException {
-        offsets = null;
-        var stray = new TreeSet<>(offsets());
+    void deleteStray(Collection<Long> segmentBases, Collection<String> fileNames) throws IOException {
+        offsets = offsetsIn(fileNames);
+        var stray = new TreeSet<>(offsets);
         stray.removeAll(segmentBases);
         long newestBase = segmentBases.stream().mapToLong(Long::longValue).max().orElse(-1);
         if (!stray.isEmpty() && stray.last() >= newestBase) {

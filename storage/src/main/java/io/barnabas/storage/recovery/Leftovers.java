@@ -18,10 +18,24 @@ import io.barnabas.storage.segment.SegmentNames;
 final class Leftovers {
     private Leftovers() {}
 
-    static void clear(Disk disk, Path directory) throws IOException {
+    /** Returns the names that the directory has afterwards. */
+    static List<String> clear(Disk disk, Path directory) throws IOException {
+        var names = disk.list(directory);
+        for (var name : names) {
+            if (name.endsWith(SegmentNames.DELETED)
+                    || name.endsWith(SegmentNames.CLEANED)
+                    || name.endsWith(SegmentNames.SWAP)) {
+                clear(disk, directory, names);
+                return disk.list(directory);
+            }
+        }
+        return names;
+    }
+
+    private static void clear(Disk disk, Path directory, List<String> names) throws IOException {
         long firstCleaned = Long.MAX_VALUE;
         var swaps = new ArrayList<String>();
-        for (var name : disk.list(directory)) {
+        for (var name : names) {
             var offset = SegmentNames.leadingOffset(name);
             if (name.endsWith(SegmentNames.DELETED)) {
                 disk.delete(directory.resolve(name));

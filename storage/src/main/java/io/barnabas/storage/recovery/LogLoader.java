@@ -75,9 +75,9 @@ public final class LogLoader {
     }
 
     public LoadedLog load(LeaderEpochs epochs, ProducerLedger producers) throws IOException {
-        Leftovers.clear(files.disk(), directory);
+        var names = new TreeSet<>(Leftovers.clear(files.disk(), directory));
         boolean epochsKnown = epochs.size() > 0;
-        loadSegments(epochs, producers);
+        loadSegments(names, epochs, producers);
         if (!epochsKnown && rebuilt.size() + reindexed.size() < segments.size()) {
             // These are only the epochs of the segments that were read through. Others may lie between them.
             epochs.clear();
@@ -132,14 +132,13 @@ public final class LogLoader {
         return segments.get(segments.size() - 1);
     }
 
-    private void loadSegments(LeaderEpochs epochs, ProducerLedger producers) throws IOException {
-        var names = new TreeSet<>(files.disk().list(directory));
+    private void loadSegments(TreeSet<String> names, LeaderEpochs epochs, ProducerLedger producers) throws IOException {
         deleteOrphans(names);
         var bases = new ArrayList<Long>();
         for (var name : names) {
             SegmentNames.baseOffset(name, SegmentNames.LOG).ifPresent(bases::add);
         }
-        producers.deleteStraySnapshots(bases);
+        producers.deleteStraySnapshots(bases, names);
         var recovery = new SegmentRecovery(files, directory, indexIntervalBytes, epochs, scannedBytes);
         boolean cut = false;
         Loss loss = null;
