@@ -33,6 +33,7 @@ public final class LogDirectory {
     private final AtomicReference<StorageException> failure = new AtomicReference<>();
     private final AtomicInteger partitions = new AtomicInteger();
     private final Reserve reserve = new Reserve(this);
+    private final DirectoryEntries entries = new DirectoryEntries(this);
     private final FlushTimes flushTimes;
     private final Object marker = new Object();
     /** Guarded by {@link #marker}. */
@@ -127,6 +128,11 @@ public final class LogDirectory {
     /** The space that is kept free here. */
     public Reserve reserve() {
         return reserve;
+    }
+
+    /** The names of the partitions here. */
+    public DirectoryEntries entries() {
+        return entries;
     }
 
     /** How long flushes of logs and of the journal take here. */

@@ -47,6 +47,19 @@ public final class LeaderEpochs {
             return new Entries(Arrays.copyOf(epochs, count), Arrays.copyOf(starts, count));
         }
 
+        /** How many epochs begin below an offset. */
+        int countBelow(long offset) {
+            int found = Arrays.binarySearch(starts, offset);
+            return found >= 0 ? found : -found - 1;
+        }
+
+        boolean equalsBelow(long offset, Entries other) {
+            int count = countBelow(offset);
+            int otherCount = other.countBelow(offset);
+            return Arrays.equals(epochs, 0, count, other.epochs, 0, otherCount)
+                    && Arrays.equals(starts, 0, count, other.starts, 0, otherCount);
+        }
+
         Entries with(int epoch, long start) {
             var grown = first(size() + 1);
             grown.epochs[size()] = epoch;
@@ -59,6 +72,8 @@ public final class LeaderEpochs {
     private Path directory;
     private volatile Entries entries = NONE;
     private boolean unwritten;
+    /** What the file holds; null if that is not known. */
+    private Entries stored;
 
     private LeaderEpochs(Disk disk, Path directory) {
         this.disk = disk;
@@ -75,6 +90,7 @@ public final class LeaderEpochs {
         var loaded = new LeaderEpochs(disk, partitionDirectory);
         try {
             loaded.entries = read(disk, partitionDirectory.resolve(FILE));
+            loaded.stored = loaded.entries;
         } catch (DamagedFileException e) {
             LOG.warn("{}; the leader epochs are read from the log", e.getMessage());
             loaded.unwritten = true;
@@ -105,6 +121,7 @@ public final class LeaderEpochs {
      * another log.
      */
     public synchronized void rewrite() {
+        stored = null;
         unwritten = true;
     }
 
@@ -218,16 +235,34 @@ public final class LeaderEpochs {
         }
     }
 
-    /** Writes the file if the epochs have changed since the last call. Thread-safe. */
-    public synchronized void flush() throws IOException {
-        if (unwritten) {
-            var now = entries;
-            var lines = new ArrayList<String>(now.size());
-            for (int i = 0; i < now.size(); i++) {
-                lines.add(now.epochs[i] + " " + now.starts[i]);
-            }
-            CheckpointText.write(disk, directory.resolve(FILE), lines);
-            unwritten = false;
+    /**
+     * Writes the file if the epochs have changed since the last call. Thread-safe.
+     *
+     * @return whether it was written, which includes an fsync of its directory
+     */
+    public synchronized boolean flush() throws IOException {
+        if (!unwritten) {
+            return false;
+        }
+        var now = entries;
+        var lines = new ArrayList<String>(now.size());
+        for (int i = 0; i < now.size(); i++) {
+            lines.add(now.epochs[i] + " " + now.starts[i]);
+        }
+        stored = null;
+        CheckpointText.write(disk, directory.resolve(FILE), lines);
+        stored = now;
+        unwritten = false;
+        return true;
+    }
+
+    /**
+     * Like {@link #flush}, for a log that is closed. Epochs that begin at its end are no reason to write: each new leader
+     * adds one, and the next start drops it.
+     */
+    public synchronized void flushBelow(long logEndOffset) throws IOException {
+        if (stored == null || !stored.equalsBelow(logEndOffset, entries)) {
+            flush();
         }
     }
 

@@ -34,6 +34,7 @@ abstract class SortedEntries {
     private final LeasedFile file;
     private final int entrySizeBytes;
     private volatile Tail tail;
+    private volatile boolean fileChanged;
 
     /**
      * @param entriesOnDisk entries already in the file
@@ -54,6 +55,11 @@ abstract class SortedEntries {
     public final int entries() {
         var now = tail;
         return now.firstEntry + now.count;
+    }
+
+    /** Whether entries were ever written to the file, or cut off, through this object. */
+    public final boolean hasChangedFile() {
+        return fileChanged;
     }
 
     /** Space for the next entry; {@link #added()} makes it visible. */
@@ -95,6 +101,7 @@ abstract class SortedEntries {
         var channel = file.acquireOrCreate();
         try {
             if (channel.size() != (long) all * entrySizeBytes) {
+                fileChanged = true;
                 channel.truncate((long) all * entrySizeBytes);
             }
         } finally {
@@ -107,6 +114,7 @@ abstract class SortedEntries {
         if (now.count == 0) {
             return;
         }
+        fileChanged = true;
         var bytes = now.bytes.duplicate().position(0).limit(now.count * entrySizeBytes);
         long position = (long) now.firstEntry * entrySizeBytes;
         var channel = file.acquireOrCreate();
@@ -132,6 +140,7 @@ abstract class SortedEntries {
             tail = new Tail(now.firstEntry, bytes, kept);
             return;
         }
+        fileChanged = true;
         tail = new Tail(keep, ByteBuffer.allocate(0), 0);
         var channel = file.acquire();
         try {

@@ -23,6 +23,7 @@ final class Flusher {
     private volatile long indexesForcedUpTo;
 
     private volatile long lastFlushMs;
+    private final long directoryEntry;
     private boolean directoryEntryForced;
     /** Whether the log was removed from its store. Another log's files may now be at the same path. */
     private boolean gone;
@@ -47,6 +48,7 @@ final class Flusher {
         this.recoveryPoint = recoveryPoint;
         // A flush does not include the indexes of the active segment.
         this.indexesForcedUpTo = Math.min(recoveryPoint, activeBaseOffset);
+        this.directoryEntry = directory.entries().mark();
         this.directoryEntryForced = onStableStorage;
         this.lastFlushMs = nowMs;
     }
@@ -110,17 +112,20 @@ final class Flusher {
         }
         directory.ensureOnline();
         long startedNanos = directory.clock().nanoTime();
+        boolean newId;
+        boolean namesForced;
         try {
             // Write the small files first, because they need disk space. If there is none, the flush fails before it
             // has begun.
-            epochs.flush();
-            topicId.force();
+            newId = topicId.forceContent();
+            // The files of the view exist already, so the fsync of the directory for the epochs covers their names too.
+            namesForced = epochs.flush();
         } catch (IOException e) {
             var what = "Cannot write the epochs or the topic id of " + path.getFileName();
             throw mayWait ? directory.failUnlessFull(what, e) : directory.failUnlessOutOfDescriptors(what, e);
         }
         try {
-            boolean newFiles = false;
+            boolean newFiles = newId;
             int last = view.segmentCount() - 1;
             for (int i = view.segmentOf(Math.min(recoveryPoint, indexesForcedUpTo)); i <= last; i++) {
                 if (view.sizeBytes(i) > 0 && view.segment(i).baseOffset() < upTo) {
@@ -128,8 +133,11 @@ final class Flusher {
                     view.segment(i).force(i < last);
                 }
             }
-            if (newFiles) {
+            if (newFiles && !namesForced) {
                 directory.disk().forceDirectory(path);
+            }
+            if (newId) {
+                topicId.nameForced();
             }
             forceDirectoryEntry();
             recoveryPoint = Math.max(recoveryPoint, upTo);
@@ -143,7 +151,7 @@ final class Flusher {
 
     private void forceDirectoryEntry() throws IOException {
         if (!directoryEntryForced) {
-            directory.disk().forceDirectory(path.getParent());
+            directory.entries().force(directoryEntry);
             directoryEntryForced = true;
         }
     }

@@ -98,7 +98,7 @@ public final class PartitionLog {
                 nowMs,
                 scannedBytes);
         var loaded = loader.load(LeaderEpochs.load(context.disk(), context.path()), ledger(context));
-        var idFile = TopicIdFile.load(context.disk(), context.path());
+        var idFile = TopicIdFile.load(context.disk(), context.path(), cleanShutdown);
         return new PartitionLog(
                 new LogState(context, idFile, config, loaded, highWatermark, cleanedOffset, cleanShutdown, nowMs));
     }
@@ -636,25 +636,25 @@ public final class PartitionLog {
 
     /**
      * Writes everything that the next start trusts after a clean shutdown: data, indexes, leader epochs and producers.
-     * The log is unusable afterwards.
+     * What has not changed since the last clean shutdown is left alone. The log is unusable afterwards.
      *
      * @throws StorageException if the directory failed or has no space; the next start must then recover the log
      */
     public void close(long nowMs) throws StorageException {
         writeStaged(nowMs);
+        long end = state.chain.nextOffset();
+        boolean flushesRecords = recoveryPoint() < end;
         flushUnlessFull(nowMs);
         try {
             if (state.chain.active().sizeBytes() > 0) {
-                state.chain.active().seal();
-                state.chain.active().force(true);
+                state.chain.active().finish(flushesRecords);
             }
-            if (state.chain.nextOffset() > 0) {
-                state.epochs.flush();
-                state.producers.takeSnapshot(state.chain.nextOffset(), false);
-            } else {
-                // The flush skips a log that was truncated to offset 0, but its topic id must be durable too.
-                state.topicId.force();
+            if (end > 0) {
+                state.epochs.flushBelow(end);
+                state.producers.takeSnapshot(end, false);
             }
+            // The flush skips a log without new records, but the next start counts on a durable topic id.
+            state.topicId.force();
             state.chain.discard();
         } catch (IOException e) {
             throw state.context.directory().failUnlessFull("Cannot close " + partition(), e);

@@ -35,8 +35,12 @@ final class TopicIdFile {
         return new TopicIdFile(disk, directory, id, false);
     }
 
-    /** Loads the topic id. A damaged file counts as missing, because the cluster metadata has the topic id too. */
-    static TopicIdFile load(Disk disk, Path directory) throws IOException {
+    /**
+     * Loads the topic id. A damaged file counts as missing, because the cluster metadata has the topic id too.
+     *
+     * @param cleanShutdown whether the log was closed, which makes the file durable
+     */
+    static TopicIdFile load(Disk disk, Path directory, boolean cleanShutdown) throws IOException {
         Optional<Uuid> found;
         try {
             found = PartitionMetadataFile.read(disk, directory);
@@ -45,7 +49,9 @@ final class TopicIdFile {
             disk.delete(directory.resolve(PartitionMetadataFile.FILE));
             found = Optional.empty();
         }
-        return new TopicIdFile(disk, directory, found.orElse(Uuid.ZERO), found.isPresent());
+        var loaded = new TopicIdFile(disk, directory, found.orElse(Uuid.ZERO), found.isPresent());
+        loaded.durable = cleanShutdown && found.isPresent();
+        return loaded;
     }
 
     /** {@link Uuid#ZERO} if unknown. */
@@ -55,6 +61,10 @@ final class TopicIdFile {
 
     /** Sets the id that will be written to the file. */
     synchronized void take(Uuid topicId) {
+        if (!id.equals(topicId)) {
+            written = false;
+            durable = false;
+        }
         id = topicId;
     }
 
@@ -83,9 +93,28 @@ final class TopicIdFile {
     }
 
     synchronized void force() throws IOException {
-        if (!durable && written) {
-            PartitionMetadataFile.write(disk, directory, id);
-            durable = true;
+        if (forceContent()) {
+            disk.forceDirectory(directory);
+            nameForced();
         }
+    }
+
+    /**
+     * The first half of {@link #force}, for a caller that forces the directory anyway.
+     *
+     * @return whether the caller must force the directory and then call {@link #nameForced}
+     */
+    synchronized boolean forceContent() throws IOException {
+        if (durable || !written) {
+            return false;
+        }
+        try (var channel = disk.open(directory.resolve(PartitionMetadataFile.FILE))) {
+            Disk.force(channel);
+        }
+        return true;
+    }
+
+    synchronized void nameForced() {
+        durable = written;
     }
 }

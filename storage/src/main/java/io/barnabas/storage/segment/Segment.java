@@ -35,6 +35,8 @@ public final class Segment {
     private long firstTimestampMs = UNKNOWN;
     private volatile boolean misfitTold;
     private int bytesSinceIndexEntry;
+    /** Whether the files were complete and durable when they were loaded, and are still the same. */
+    private boolean asLoaded;
 
     private Segment(
             OpenFiles files,
@@ -89,8 +91,10 @@ public final class Segment {
             int timeEntries,
             int transactionIndexBytes,
             long nowMs) {
-        return new Segment(
+        var segment = new Segment(
                 files, directory, baseOffset, sizeBytes, offsetEntries, timeEntries, transactionIndexBytes, nowMs, "");
+        segment.asLoaded = true;
+        return segment;
     }
 
     /**
@@ -250,6 +254,7 @@ public final class Segment {
     public void note(
             int position, int batchSizeBytes, long lastOffset, long batchMaxTimestampMs, int indexIntervalBytes)
             throws IOException {
+        asLoaded = false;
         if (firstTimestampMs == UNKNOWN && position == 0) {
             firstTimestampMs = batchMaxTimestampMs;
         }
@@ -287,6 +292,7 @@ public final class Segment {
      * log's owner may call this.
      */
     public void cutBack() throws IOException {
+        asLoaded = false;
         batches.cutBack();
     }
 
@@ -340,12 +346,36 @@ public final class Segment {
      * owner may call this.
      */
     public void seal() throws IOException {
+        asLoaded = false;
         var max = maxTimestamp();
         if (max.timestampMs() >= 0) {
             timeIndex.append(max.timestampMs(), max.offset());
         }
         offsetIndex.writeOut();
         timeIndex.writeOut();
+    }
+
+    /**
+     * Seals the active segment of a log that is closed, and forces the files that may have changed. Only the log's
+     * owner may call this.
+     *
+     * @param dataForced whether the caller has just forced the batches
+     */
+    public void finish(boolean dataForced) throws IOException {
+        if (asLoaded) {
+            return;
+        }
+        seal();
+        if (!dataForced) {
+            force(log());
+        }
+        if (offsetIndex.hasChangedFile()) {
+            force(offsetIndex.file());
+        }
+        if (timeIndex.hasChangedFile()) {
+            force(timeIndex.file());
+        }
+        transactionIndex.force();
     }
 
     /** Forces the segment's data to the disk, and its indexes if asked. Thread-safe. */
@@ -415,6 +445,7 @@ public final class Segment {
      * log's owner may call this.
      */
     public int truncateTo(long offset) throws IOException {
+        asLoaded = false;
         var place = find(offset, sizeBytes());
         int keep = place == null ? sizeBytes() : place.position();
         int cut = sizeBytes() - keep;

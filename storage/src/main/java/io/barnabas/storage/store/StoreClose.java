@@ -42,9 +42,11 @@ final class StoreClose {
         // A copy whose truncation ran out of space does not match its state in memory. It is not closed cleanly, and
         // the log is copied again.
         var closing = open.stream().filter(log -> !log.isPartlyTruncated()).toList();
+        var progress = new ClosingProgress(directory, closing.size());
         Parallel.forEach("log-closing-" + directory, config.recoveryThreadsPerDir(), closing, log -> {
             log.close(clock.nowMs());
             open.remove(log);
+            progress.partitionDone();
         });
         if (directory.isOnline()) {
             try {

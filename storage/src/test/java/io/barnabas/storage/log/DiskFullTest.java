@@ -213,15 +213,7 @@ class DiskFullTest {
 
     /** Whichever file finds no space, the next start recovers the log, and no record is lost. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                ".index",
-                ".timeindex",
-                ".snapshot",
-                "leader-epoch-checkpoint.tmp",
-                "partition.metadata.tmp",
-                ".tmp"
-            })
+    @ValueSource(strings = {".index", ".timeindex", ".snapshot", "leader-epoch-checkpoint.tmp", ".tmp"})
     void withoutSpaceTheShutdownIsNotClean(String suffix) throws IOException {
         var indexed = LogConfig.builder().indexIntervalBytes(0).build();
         var log = store.create(StoredLogs.partition(0), indexed);
@@ -251,7 +243,7 @@ class DiskFullTest {
             commit.add(log);
             commit.run();
         }
-        fill("partition.metadata.tmp");
+        fill("leader-epoch-checkpoint.tmp");
         store.close();
         assertTrue(log.directory().isOnline());
         free();
