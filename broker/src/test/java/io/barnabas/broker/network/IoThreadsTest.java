@@ -76,7 +76,7 @@ class IoThreadsTest {
     }
 
     @Test
-    void aJobOfAStalledJobDoesNotWaitForIt() throws Exception {
+    void aJobOfAStalledJobDoesNotWaitForIt() {
         var disk = new Semaphore(0);
         var caused = new Noted(0, () -> {});
         var stalled = post(new Noted(0, () -> {
@@ -84,13 +84,17 @@ class IoThreadsTest {
             threads.execute(caused);
             disk.acquireUninterruptibly();
         }));
+        var nextTurn = new Semaphore(0);
         try {
             Wait.until(() -> stalled.isStalled);
-            loop.submit(() -> {}).get();
+            // As if the stand-in were asleep.
+            loop.execute(nextTurn::acquireUninterruptibly);
+            Wait.until(nextTurn::hasQueuedThreads);
             disk.release();
             Wait.until(caused.place::isDone);
             assertEquals(ELSEWHERE, caused.place.join());
         } finally {
+            nextTurn.release();
             disk.release(2);
         }
     }
