@@ -292,12 +292,13 @@ public final class EffectiveKeys {
     private static final Set<String> READ_AT_START = Set.of(
             "listener.security.protocol.map",
             "listeners",
-            "num.io.threads",
-            "num.network.threads",
             "num.recovery.threads.per.data.dir",
-            "num.replica.fetchers",
             "producer.id.expiration.ms",
             "transaction.partition.verification.enable");
+
+    /** A dynamic config of these keys and of those of SASL is accepted, but not used. */
+    private static final Set<String> OF_THE_FILE_ONLY =
+            Set.of("config.providers", "num.io.threads", "num.network.threads", "num.replica.fetchers");
 
     /** Besides those of TLS, these keys can be changed for one listener. */
     private static final Set<String> LIMITS_OF_LISTENER = Set.of("max.connection.creation.rate", "max.connections");
@@ -320,7 +321,7 @@ public final class EffectiveKeys {
     /** Whether only the file counts for this key, although a dynamic config is accepted, as in Kafka. */
     public static boolean isIgnoredAtRunTime(String name) {
         var key = ConfigSynonyms.withoutPrefix(name);
-        return isEffective(key) && (key.startsWith("sasl.") || key.equals("config.providers"));
+        return isEffective(key) && (key.startsWith("sasl.") || OF_THE_FILE_ONLY.contains(key));
     }
 
     /** The configs of a topic that have no effect although they differ from the default, in alphabetical order. */

@@ -12,6 +12,9 @@ public record ThreadCounts(int network, int disk) {
     /** Enough to keep a disk busy, and to go on if some of them stall. */
     private static final int FEWEST_FOR_A_DISK = 8;
 
+    /** The most that a file can ask for. Each thread for connections also takes file descriptors. */
+    private static final int MOST = 256;
+
     public static ThreadCounts of(BrokerConfig config, int cores) {
         return new ThreadCounts(
                 chosen(config, "num.network.threads", cores),
@@ -20,6 +23,8 @@ public record ThreadCounts(int network, int disk) {
 
     private static int chosen(BrokerConfig config, String key, int otherwise) {
         int count = config.intValue(key);
-        return ConfigTable.BROKER.get(key).differsFromDefault(Integer.toString(count)) ? count : otherwise;
+        return ConfigTable.BROKER.get(key).differsFromDefault(Integer.toString(count))
+                ? Math.min(count, MOST)
+                : otherwise;
     }
 }

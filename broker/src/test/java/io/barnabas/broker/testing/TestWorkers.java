@@ -14,7 +14,7 @@ public final class TestWorkers {
         return of(logs, threads, threads);
     }
 
-    /** @param ofDisks runs what may wait for a disk */
+    /** With another executor for what may wait for a disk. */
     public static Workers of(LogStore logs, Executor threads, Executor ofDisks) {
         return new Workers(
                 logs, threads::execute, name -> ofDisks, (delayMs, task) -> () -> true, () -> 0, new Telemetry());
