@@ -59,7 +59,10 @@ class DynamicConfigFactsTest {
             "log.cleaner.threads",
             "max.connection.creation.rate",
             "max.connections",
+            "num.io.threads",
+            "num.network.threads",
             "num.recovery.threads.per.data.dir",
+            "num.replica.fetchers",
             "producer.id.expiration.ms",
             "transaction.partition.verification.enable");
 
