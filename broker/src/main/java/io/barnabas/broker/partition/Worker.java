@@ -171,7 +171,7 @@ public final class Worker implements Executor {
         if (last.isEmpty()) {
             end();
         } else {
-            // The other workers of this fsync must not wait for them.
+            // These actions may wait for the disk, and this thread has yet to answer for other partitions.
             owner = null;
             lane.execute(name, this::end);
         }

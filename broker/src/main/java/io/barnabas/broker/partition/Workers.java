@@ -76,7 +76,7 @@ public final class Workers {
         }
     }
 
-    /** Posts a change of a replica, for which {@link #settled} waits. */
+    /** Posts a task that applies new metadata to a replica. {@link #settled} waits for such tasks. */
     void change(TopicPartition partition, Runnable change) {
         ownerOf(partition).execute(settling.counting(change));
     }
