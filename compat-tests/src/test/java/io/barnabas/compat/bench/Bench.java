@@ -138,6 +138,8 @@ public final class Bench {
                 loads.add(new ClientProduce(100, compression, acks, scaled(2_000_000)));
             }
         }
+        // The load of cluster-produce-default on one node, to show what replication costs.
+        loads.add(new ClusterProduce("single-produce-default", 16 * 1024, scaled(250_000)));
         loads.add(new ClientConsume(1024, scaled(500_000)));
         loads.add(new ClientConsume(100, scaled(3_000_000)));
         return loads;

@@ -2,7 +2,7 @@ package io.barnabas.compat.bench;
 
 import java.util.Map;
 
-/** The Java producer writes records of 1 KiB to three nodes as fast as it can, with acks=all. */
+/** The Java producer writes records of 1 KiB to all nodes as fast as it can, with acks=all. */
 final class ClusterProduce implements Load {
     private static final int PARTITIONS = 6;
     private static final int RECORD_BYTES = 1024;
