@@ -1,6 +1,7 @@
 package io.barnabas.storage.store;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +21,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the logs of new partitions, either in the log directory that was requested for a partition, or in the one
- * with the fewest partitions. Thread-safe; it creates one log at a time.
+ * with the fewest partitions. Thread-safe; a directory in which a creation has stalled gets no further logs if
+ * another one can take them.
  */
 final class NewLogs {
     private static final Logger LOG = LoggerFactory.getLogger(NewLogs.class);
     private static final int MAX_PREFERRED = 10_000;
+    private static final Comparator<LogDirectory> AS_LISTED = (one, other) -> 0;
+    private static final Comparator<LogDirectory> BY_USE =
+            Comparator.comparingInt(directory -> directory.partitions().get());
 
     private final LogStore store;
     private final LogStoreConfig config;
     private final ConcurrentHashMap<TopicPartition, PartitionLog> logs;
     private final Clock clock;
+    private final CreationTurns turns;
     /** The log directories that were requested for partitions that do not exist yet. */
     private final Map<TopicPartition, LogDirectory> preferred = new ConcurrentHashMap<>();
 
@@ -39,6 +45,7 @@ final class NewLogs {
         this.config = config;
         this.logs = logs;
         this.clock = clock;
+        this.turns = new CreationTurns(clock);
     }
 
     /** See {@link LogStore#prefer}. */
@@ -57,7 +64,8 @@ final class NewLogs {
         if (existing != null && existing.topicId().equals(topicIdPartition.topicId())) {
             return existing;
         }
-        synchronized (this) {
+        turns.take(partition);
+        try {
             existing = existing(partition, topicIdPartition.topicId());
             if (existing != null) {
                 return existing;
@@ -65,6 +73,8 @@ final class NewLogs {
             var created = createSomewhere(topicIdPartition, logConfig);
             preferred.remove(partition);
             return created;
+        } finally {
+            turns.release(partition);
         }
     }
 
@@ -108,14 +118,37 @@ final class NewLogs {
     private PartitionLog createSomewhere(TopicIdPartition partition, LogConfig logConfig) throws StorageException {
         var wanted = preferred.get(partition.topicPartition());
         if (wanted != null && wanted.isOnline()) {
-            return createIn(wanted, partition, logConfig);
+            return createInOneOf(List.of(wanted), AS_LISTED, partition, logConfig);
         }
+        var open = store.online().stream()
+                .filter(directory -> !directory.isCordoned())
+                .toList();
+        // If all are cordoned, they are used in their configured order, as in Kafka: the controller assigned the
+        // partition to this broker anyway, or before it knew that the directories are cordoned.
+        return open.isEmpty()
+                ? createInOneOf(store.online(), AS_LISTED, partition, logConfig)
+                : createInOneOf(open, BY_USE, partition, logConfig);
+    }
+
+    private PartitionLog createInOneOf(
+            List<LogDirectory> directories,
+            Comparator<LogDirectory> order,
+            TopicIdPartition partition,
+            LogConfig logConfig)
+            throws StorageException {
+        var untried = new ArrayList<>(directories);
         StorageException first = null;
-        for (var directory : byUse()) {
+        while (!untried.isEmpty()) {
+            var directory = turns.takeBest(untried, order);
             try {
+                // It may have failed during the wait.
+                directory.ensureOnline();
                 return createIn(directory, partition, logConfig);
             } catch (StorageException e) {
                 first = first == null ? e : first;
+                untried.remove(directory);
+            } finally {
+                turns.release(directory);
             }
         }
         if (first == null) {
@@ -123,20 +156,6 @@ final class NewLogs {
             throw new IllegalStateException("No log directory is online, and none has failed");
         }
         throw first;
-    }
-
-    /**
-     * The online directories that are not cordoned, those with the fewest partitions first. If there are none, all
-     * online directories in their configured order, as in Kafka: the controller assigned the partition to this broker
-     * anyway, or before it knew that the directories are cordoned.
-     */
-    private List<LogDirectory> byUse() {
-        var open = store.online().stream()
-                .filter(directory -> !directory.isCordoned())
-                .sorted(Comparator.comparingInt(
-                        directory -> directory.partitions().get()))
-                .toList();
-        return open.isEmpty() ? store.online() : open;
     }
 
     /**
