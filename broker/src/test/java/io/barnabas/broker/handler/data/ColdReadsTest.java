@@ -23,6 +23,7 @@ import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
+import io.barnabas.broker.testing.PageCache;
 import io.barnabas.broker.testing.TestWorkers;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
@@ -176,12 +177,9 @@ class ColdReadsTest {
         return replicas.get(0).log().view().active().log().path();
     }
 
-    /** Removes partition 0 from the page cache. The test is skipped on a system that cannot do or show this. */
+    /** Removes partition 0 from the page cache. The test is skipped on a system without direct reads. */
     private void evict() throws IOException, InterruptedException {
-        assumeTrue(System.getProperty("os.name").equals("Linux"));
-        var dd = new ProcessBuilder(
-                "dd", "of=" + logFile(), "oflag=nocache", "conv=notrunc,fdatasync", "count=0", "status=none");
-        assumeTrue(dd.start().waitFor() == 0);
+        PageCache.evict(logFile());
         assumeFalse(isCached(0));
     }
 
