@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.handler.data.ColdReads;
 import io.barnabas.broker.handler.data.FetchHandler;
 import io.barnabas.broker.handler.data.FetchSessions;
 import io.barnabas.broker.handler.data.ListOffsetsHandler;
@@ -331,7 +332,7 @@ final class ReplicatedPartition implements AutoCloseable {
                     leaderThrottle,
                     timer,
                     clock,
-                    task -> post(0, task),
+                    ColdReads.of(logs.directories(), name -> task -> post(0, task), clock),
                     10 << 20);
             offsetsHandler = new ListOffsetsHandler(partitions, cluster, task -> post(0, task));
             replication.watch(partitions);

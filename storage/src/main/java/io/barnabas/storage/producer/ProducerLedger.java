@@ -413,12 +413,9 @@ public final class ProducerLedger {
 
     /**
      * Deletes the snapshots that belong to no segment, except the one of a clean shutdown. Call this before loading.
+     *
+     * @param fileNames all files in the directory
      */
-    public void deleteStraySnapshots(Collection<Long> segmentBaseOffsets) throws IOException {
-        snapshots.deleteStray(segmentBaseOffsets, snapshots.list());
-    }
-
-    /** Like the other {@code deleteStraySnapshots}, for a caller that has just listed the directory. */
     public void deleteStraySnapshots(Collection<Long> segmentBaseOffsets, Collection<String> fileNames)
             throws IOException {
         snapshots.deleteStray(segmentBaseOffsets, fileNames);

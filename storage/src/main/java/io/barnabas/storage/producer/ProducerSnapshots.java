@@ -42,14 +42,9 @@ final class ProducerSnapshots {
 
     private TreeSet<Long> offsets() throws IOException {
         if (offsets == null) {
-            offsets = offsetsIn(list());
+            offsets = offsetsIn(disk.isDirectory(directory) ? disk.list(directory) : List.of());
         }
         return offsets;
-    }
-
-    /** The names of all files in the directory. */
-    List<String> list() throws IOException {
-        return disk.isDirectory(directory) ? disk.list(directory) : List.of();
     }
 
     private TreeSet<Long> offsetsIn(Collection<String> names) throws IOException {

@@ -64,7 +64,7 @@ class ProducerFilesTest {
         for (long offset = 1; offset <= 5; offset++) {
             ledger.takeSnapshot(offset, false);
         }
-        ledger.deleteStraySnapshots(List.of(0L, 3L));
+        ledger.deleteStraySnapshots(List.of(0L, 3L), new RealDisk().list(directory));
         assertEquals(OptionalLong.of(3), ledger.oldestSnapshotOffset());
         assertEquals(OptionalLong.of(5), ledger.latestSnapshotOffset());
         assertTrue(ledger.retireSnapshot(3).isPresent());

@@ -60,11 +60,6 @@ public final class ColdReads {
     private final AlignedBuffers buffers;
     private final FileChannel nowhere;
 
-    /** With the same threads for all log directories. */
-    ColdReads(Executor readers, Clock clock) {
-        this(directory -> readers, clock, new AlignedBuffers(BUFFERS_BYTES));
-    }
-
     ColdReads(Function<LogDirectory, Executor> readers, Clock clock, AlignedBuffers buffers) {
         this.readers = readers;
         this.clock = clock;

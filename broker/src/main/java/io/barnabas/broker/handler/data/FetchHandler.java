@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.barnabas.broker.client.access.Operation;
@@ -62,20 +61,6 @@ public final class FetchHandler implements Handler<FetchRequest> {
     private final ColdReads coldReads;
     /** The last request of each fetcher of each follower, until it is answered. */
     private final Map<Long, FetchCall> ofFollowers = new ConcurrentHashMap<>();
-
-    /** With the same threads for the reads of all log directories. */
-    public FetchHandler(
-            Partitions partitions,
-            FetchSessions sessions,
-            Cluster cluster,
-            NearestReplicas nearest,
-            ReplicationThrottle throttle,
-            Timer timer,
-            Clock clock,
-            Executor readers,
-            int maxBytes) {
-        this(partitions, sessions, cluster, nearest, throttle, timer, clock, new ColdReads(readers, clock), maxBytes);
-    }
 
     /**
      * @param nearest finds replicas in the rack of a consumer

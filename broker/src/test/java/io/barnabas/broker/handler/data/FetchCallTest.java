@@ -126,7 +126,7 @@ class FetchCallTest {
                 new FetchScope(new Targets(), null, 0, false, false, ErrorCode.NONE),
                 new FetchLimits(500, minBytes, 1_000, new Fetcher(-1, -1, true, "", isolation, "User:alice")),
                 new FetchReader(partitions, cluster, NearestReplicas.NONE, new ReplicationThrottle(Clock.SYSTEM)),
-                new ColdReads(threads::add, Clock.SYSTEM),
+                ColdReads.of(logs.directories(), name -> threads::add, Clock.SYSTEM),
                 sessions,
                 cluster,
                 Clock.SYSTEM);

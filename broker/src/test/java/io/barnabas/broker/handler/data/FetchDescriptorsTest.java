@@ -95,7 +95,7 @@ class FetchDescriptorsTest {
                 new ReplicationThrottle(Clock.SYSTEM),
                 (delayMs, task) -> () -> true,
                 Clock.SYSTEM,
-                threads::add,
+                ColdReads.of(logs.directories(), name -> threads::add, Clock.SYSTEM),
                 50 << 20);
     }
 
