@@ -118,6 +118,8 @@ public final class TransactionIndex {
         var channel = file.acquire();
         try {
             channel.truncate((long) kept * ENTRY_SIZE_BYTES);
+            // A later flush skips an index without entries, and an abort that came back would hide committed records.
+            Disk.force(channel);
         } finally {
             file.release();
         }
