@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Waiters;
@@ -39,6 +41,10 @@ final class FetchCall implements Waiters.Waiter {
     private final AtomicLong missingBytes = new AtomicLong();
     private final List<Ticket> tickets = new ArrayList<>();
     private Timer.Deadline deadline;
+    private boolean expired;
+    /** Whether a thread of a log directory reads for this request. No other read begins meanwhile. */
+    private boolean readsCold;
+
     private boolean answered;
 
     FetchCall(
@@ -65,26 +71,44 @@ final class FetchCall implements Waiters.Waiter {
     }
 
     void start(Timer timer) {
-        var pass = newPass();
+        runStep(() -> read(fetched -> begin(fetched, timer)));
+    }
+
+    /** Reads the logs, with the threads of their directories if necessary. The next step runs on this thread. */
+    private void read(Consumer<List<FetchedPartition>> next) {
+        var pass = new FetchPass(context, scope.toRead(), limits, mayWait(), reader, clock);
         var directory = pass.readOn(coldReads);
         if (directory.isEmpty()) {
-            runStep(() -> begin(pass.found(), timer));
-        } else {
-            coldReads.threads(directory.get()).execute(() -> readCold(pass, directory.get(), timer));
+            next.accept(pass.found());
+            return;
+        }
+        readsCold = true;
+        try {
+            coldReads.threads(directory.get()).execute(() -> readCold(pass, directory.get(), next));
+        } catch (RuntimeException | Error e) {
+            pass.drop();
+            throw e;
         }
     }
 
-    private void readCold(FetchPass pass, LogDirectory directory, Timer timer) {
+    private void readCold(FetchPass pass, LogDirectory directory, Consumer<List<FetchedPartition>> next) {
         try {
-            var next = pass.readOnIn(directory, coldReads);
-            if (next.isEmpty()) {
-                context.thread().execute(() -> runStep(() -> begin(pass.found(), timer)));
+            var other = pass.readOnIn(directory, coldReads);
+            if (other.isEmpty()) {
+                context.thread().execute(() -> {
+                    readsCold = false;
+                    runStep(() -> next.accept(pass.found()));
+                });
             } else {
-                coldReads.threads(next.get()).execute(() -> readCold(pass, next.get(), timer));
+                coldReads.threads(other.get()).execute(() -> readCold(pass, other.get(), next));
             }
         } catch (RuntimeException | Error e) {
             pass.drop();
-            answer.completeExceptionally(e);
+            try {
+                context.thread().execute(() -> fail(e));
+            } catch (RejectedExecutionException stopped) {
+                answer.completeExceptionally(e);
+            }
         }
     }
 
@@ -93,13 +117,21 @@ final class FetchCall implements Waiters.Waiter {
         try {
             step.run();
         } catch (RuntimeException | Error e) {
-            end();
-            answer.completeExceptionally(e);
+            fail(e);
         }
     }
 
+    private void fail(Throwable cause) {
+        end();
+        answer.completeExceptionally(cause);
+    }
+
+    private boolean mayWait() {
+        return limits.maxWaitMs() > 0 && !expired;
+    }
+
     private void begin(List<FetchedPartition> fetched, Timer timer) {
-        if (limits.maxWaitMs() <= 0 || satisfied(fetched)) {
+        if (!mayWait() || satisfied(fetched)) {
             respond(fetched);
             return;
         }
@@ -113,14 +145,6 @@ final class FetchCall implements Waiters.Waiter {
             // The client may have asked for a wait of days.
             context.connection().whenClosed(this::endWait);
         }
-    }
-
-    private List<FetchedPartition> read() {
-        return newPass().readAll(coldReads);
-    }
-
-    private FetchPass newPass() {
-        return new FetchPass(context, scope.toRead(), limits, reader, clock);
     }
 
     private boolean satisfied(List<FetchedPartition> fetched) {
@@ -185,11 +209,13 @@ final class FetchCall implements Waiters.Waiter {
     }
 
     private void readAgain() {
-        if (answered) {
-            return;
+        if (!answered && !readsCold) {
+            read(this::respondOrWaitOn);
         }
-        var fetched = read();
-        if (satisfied(fetched)) {
+    }
+
+    private void respondOrWaitOn(List<FetchedPartition> fetched) {
+        if (!mayWait() || satisfied(fetched)) {
             respond(fetched);
             return;
         }
@@ -209,9 +235,8 @@ final class FetchCall implements Waiters.Waiter {
     }
 
     private void expire() {
-        if (!answered) {
-            respond(read());
-        }
+        expired = true;
+        readAgain();
     }
 
     private void respond(List<FetchedPartition> fetched) {

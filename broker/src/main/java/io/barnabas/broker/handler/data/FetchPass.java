@@ -20,6 +20,7 @@ final class FetchPass {
     private final RequestContext context;
     private final List<FetchTarget> targets;
     private final FetchLimits limits;
+    private final boolean mayWait;
     private final FetchReader reader;
     private final Clock clock;
     private final List<FetchedPartition> found;
@@ -30,16 +31,23 @@ final class FetchPass {
     private int copiedBytes;
     private long loadedBytes;
 
-    private boolean waitsForAnyDisk;
     /** The directory to which the current thread belongs. */
     private Optional<LogDirectory> own = Optional.empty();
     /** The directory of the current target, if its records may not be in the page cache. */
     private Optional<LogDirectory> cold = Optional.empty();
 
-    FetchPass(RequestContext context, List<FetchTarget> targets, FetchLimits limits, FetchReader reader, Clock clock) {
+    /** @param mayWait whether the request waits if this pass finds less than its minimum */
+    FetchPass(
+            RequestContext context,
+            List<FetchTarget> targets,
+            FetchLimits limits,
+            boolean mayWait,
+            FetchReader reader,
+            Clock clock) {
         this.context = context;
         this.targets = targets;
         this.limits = limits;
+        this.mayWait = mayWait;
         this.reader = reader;
         this.clock = clock;
         found = new ArrayList<>(targets.size());
@@ -47,13 +55,6 @@ final class FetchPass {
     }
 
     List<FetchedPartition> found() {
-        return found;
-    }
-
-    /** Reads all targets. For a request that has waited: what it finds was read or written a moment ago. */
-    List<FetchedPartition> readAll(ColdReads coldReads) {
-        waitsForAnyDisk = true;
-        readOn(coldReads);
         return found;
     }
 
@@ -75,7 +76,7 @@ final class FetchPass {
                 }
                 found.add(one);
                 if (cold.isPresent()) {
-                    loadedBytes += coldReads.prepare(one, limits.maxWaitMs() <= 0 ? 0 : limits.minBytes() - foundBytes);
+                    loadedBytes += coldReads.prepare(one, mayWait ? limits.minBytes() - foundBytes : 0);
                     nowNs = clock.nanoTime();
                 }
                 count(one);
@@ -97,7 +98,6 @@ final class FetchPass {
         var log = partition.log();
         var view = log.view();
         if (partition.pageCache().expectsHit(view, target.offset(), nowNs)
-                || waitsForAnyDisk
                 || (leftBytes == 0 && foundBytes > 0)
                 || target.offset() >= FetchReader.end(view, limits.fetcher().isolation())) {
             return true;

@@ -62,12 +62,14 @@ class ColdReadsTest {
     private static final int LARGE = 500_001;
 
     private final ArrayDeque<Runnable> threads = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> alarms = new ArrayDeque<>();
     private final Map<LogDirectory, ArrayDeque<Runnable>> readers = new HashMap<>();
     private final Connection connection =
             new Connection(1, "L", InetAddress.getLoopbackAddress(), threads::add, Authorizer.ALLOW_ALL);
     private final List<Partition> replicas = new ArrayList<>();
     private long nowMs = 1_000_000;
     private int coldReads;
+    private int minBytes;
     private LogStore logs;
     private FetchHandler handler;
 
@@ -96,7 +98,10 @@ class ColdReadsTest {
                 new Cluster(1, "cluster", () -> CompletableFuture.completedFuture(null), partitions::isOffline),
                 NearestReplicas.NONE,
                 new ReplicationThrottle(clock),
-                (delayMs, task) -> () -> true,
+                (delayMs, task) -> {
+                    alarms.add(task);
+                    return () -> alarms.remove(task);
+                },
                 clock,
                 new ColdReads(directory -> readersOf(directory)::add, clock, new AlignedBuffers(5 * MIB)),
                 50 * MIB);
@@ -147,6 +152,8 @@ class ColdReadsTest {
         }
         var request = new FetchRequest()
                 .replicaId(-1)
+                .minBytes(minBytes)
+                .maxWaitMs(minBytes > 0 ? 100_000 : 0)
                 .maxBytes(50 * MIB)
                 .sessionEpoch(-1)
                 .topics(List.of(topic));
@@ -256,6 +263,60 @@ class ColdReadsTest {
         }
         handler.discard(both.join());
         handler.discard(healthy.join());
+    }
+
+    /** Like the fetch of a throttled follower, or of a consumer that waits for the end of a long transaction. */
+    private CompletableFuture<FetchResponse> waitingForOldRecords(int maxBytes) {
+        append(0, 1, 100);
+        minBytes = 1_000;
+        var answer = send(0, maxBytes, 0);
+        run(readersOf(0));
+        run(threads);
+        nowMs += TimeUnit.MINUTES.toMillis(1);
+        return answer;
+    }
+
+    private void assertAnsweredAfterOneColdRead(CompletableFuture<FetchResponse> answer, long bytes) {
+        run(threads);
+        assertFalse(answer.isDone());
+        assertEquals(1, run(readersOf(0)));
+        run(threads);
+        assertTrue(answer.isDone());
+        assertEquals(bytes, rangeOf(answer.join()).sizeBytes());
+        assertTrue(alarms.isEmpty());
+        handler.discard(answer.join());
+    }
+
+    @Test
+    void oldRecordsAreColdAtTheEndOfAWait() {
+        var answer = waitingForOldRecords(MIB);
+        run(alarms);
+        assertAnsweredAfterOneColdRead(answer, replicas.get(0).log().sizeBytes());
+    }
+
+    @Test
+    void oldRecordsAreColdWhenNewOnesWakeTheFetch() {
+        var answer = waitingForOldRecords(MIB);
+        append(0, 1, 2_000);
+        assertAnsweredAfterOneColdRead(answer, replicas.get(0).log().sizeBytes());
+    }
+
+    @Test
+    void aWaitThatEndsDuringAColdReadGetsItsResultEvenIfItIsTooSmall() {
+        var answer = waitingForOldRecords(1);
+        long firstBatchBytes = replicas.get(0).log().sizeBytes();
+        append(0, 1, 2_000);
+        run(alarms);
+        assertAnsweredAfterOneColdRead(answer, firstBatchBytes);
+    }
+
+    @Test
+    void aFetchThatWaitedAtTheEndStaysOnItsThread() {
+        minBytes = 1;
+        var answer = send(0, MIB, 0);
+        append(0, 1, 100);
+        assertTrue(answer.isDone());
+        handler.discard(answer.join());
     }
 
     @Test
