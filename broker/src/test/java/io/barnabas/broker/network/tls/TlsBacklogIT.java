@@ -71,7 +71,8 @@ class TlsBacklogIT {
             var partition = new ProduceRequest.PartitionProduceData().records(RecordBytes.of(batch));
             var data = new ProduceRequest.TopicProduceData().name("t").partitionData(List.of(partition));
             var request = new ProduceRequest().acks((short) 1).timeoutMs(30_000).topicData(List.of(data));
-            var told = client.call(request, 9, ProduceResponse.class).responses().get(0);
+            var told =
+                    client.call(request, 9, ProduceResponse.class).responses().get(0);
             assertEquals(ErrorCode.NONE.code(), told.partitionResponses().get(0).errorCode());
         }
         return batchBytes;
