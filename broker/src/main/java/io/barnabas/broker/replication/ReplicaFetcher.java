@@ -133,7 +133,9 @@ final class ReplicaFetcher {
     }
 
     private void start(Copy copy) {
-        copy.paused = mayLackBeginning(copy.partition);
+        // Once the copy is shared, another thread may pause it for a reason that needs no new fetch offset.
+        boolean needsOffset = mayLackBeginning(copy.partition);
+        copy.paused = needsOffset;
         synchronized (this) {
             copies.put(copy.partition.id(), copy);
             changed.add(copy.partition.id());
@@ -143,7 +145,7 @@ final class ReplicaFetcher {
                 retry = null;
             }
         }
-        if (copy.paused) {
+        if (needsOffset) {
             resetFetchOffset(copy);
         }
     }
@@ -434,7 +436,7 @@ final class ReplicaFetcher {
             if (underWay != round || round.unwritten.isEmpty() || closed) {
                 return;
             }
-            boolean othersWait = copies.size() > round.unwritten.size();
+            boolean othersWait = !round.unwritten.containsAll(copies.values());
             if (!othersWait || !held.tryHold(round.sizeBytes)) {
                 awaitWrites(round);
                 return;

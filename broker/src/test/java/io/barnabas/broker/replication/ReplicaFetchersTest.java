@@ -126,6 +126,19 @@ class ReplicaFetchersTest {
     }
 
     @Test
+    void aStalledPartitionWithAnotherLeaderHoldsUpNoOther(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 2, 1, 1)) {
+            cluster.elect(2, List.of(1, 2));
+            // The fetcher has given up the partition, but the response on its way still names it.
+            cluster.pass(0);
+            cluster.node(2).stall(0);
+            cluster.pass(SECOND_MS);
+
+            assertCommitsSoon(cluster, 1);
+        }
+    }
+
+    @Test
     void onlyTheStalledPartitionLeavesTheIsr(@TempDir Path directory) {
         try (var cluster = cluster(directory, 2, 1, 1)) {
             cluster.node(2).stall(0);
