@@ -45,8 +45,6 @@ final class ReplicaFetcher {
     private static final int NO_SESSION = -1;
     /** The first pause after an error. Each further one is twice as long, up to replica.fetch.backoff.ms. */
     private static final int FIRST_PAUSE_MS = 20;
-    /** How long partitions wait for the writes of others. An fsync is shorter, even that of a busy hard disk. */
-    private static final int PATIENCE_MS = 200;
 
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
@@ -60,6 +58,7 @@ final class ReplicaFetcher {
     private final ReplicationThrottle throttle;
     private final Timer timer;
     private final HeldResponses held;
+    private final Patience patience;
     private final CopyWriter writer;
     private final Map<TopicIdPartition, Copy> copies = new HashMap<>();
     /** Partitions whose state may have changed here since it was last told to the leader. */
@@ -106,6 +105,7 @@ final class ReplicaFetcher {
         this.throttle = throttle;
         this.timer = timer;
         this.held = held;
+        this.patience = new Patience(clock);
         this.writer = new CopyWriter(leaderId, throttle, clock, this::pause, this::resetFetchOffset);
     }
 
@@ -390,14 +390,15 @@ final class ReplicaFetcher {
             if (parts.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            awaitWrites(round);
+            checkWritesAfter(patience.waitMs(), round);
         }
         parts.forEach(Runnable::run);
         return round.written;
     }
 
-    private void awaitWrites(Round round) {
-        round.patience = timer.schedule(PATIENCE_MS, () -> leaveBehind(round));
+    private void checkWritesAfter(int delayMs, Round round) {
+        round.checkAtMs += delayMs;
+        round.check = timer.schedule(delayMs, () -> leaveBehind(round));
     }
 
     /** Called on the worker of a partition, when that no longer needs its part of the response. */
@@ -413,7 +414,7 @@ final class ReplicaFetcher {
             copy.stalled = false;
             isLast = round.unwritten.isEmpty();
             if (isLast) {
-                round.patience.cancel();
+                round.check.cancel();
             }
         }
         if (isLast) {
@@ -433,12 +434,14 @@ final class ReplicaFetcher {
      */
     private void leaveBehind(Round round) {
         synchronized (this) {
-            if (underWay != round || round.unwritten.isEmpty() || closed) {
+            if (round.unwritten.isEmpty() || closed) {
                 return;
             }
-            boolean othersWait = !round.unwritten.containsAll(copies.values());
+            patience.unwrittenAfter(round.checkAtMs);
+            // Also once it is left behind, to learn how long the stall lasts.
+            checkWritesAfter(Patience.STALL_MS, round);
+            boolean othersWait = underWay == round && !round.unwritten.containsAll(copies.values());
             if (!othersWait || !held.tryHold(round.sizeBytes)) {
-                awaitWrites(round);
                 return;
             }
             for (var copy : round.unwritten) {

@@ -13,8 +13,10 @@ final class Round {
     final Set<Copy> unwritten = new LinkedHashSet<>();
     /** Completes when none does any more. */
     final CompletableFuture<Void> written = new CompletableFuture<>();
-    /** Ends the wait of the other partitions. */
-    Timer.Deadline patience = () -> false;
+    /** The next look at the writes, which may end the wait of the other partitions. */
+    Timer.Deadline check = () -> false;
+    /** When that is due, counted from the arrival of the response. */
+    long checkAtMs;
     /** The size of all records in the response. */
     long sizeBytes;
 

@@ -139,6 +139,48 @@ class ReplicaFetchersTest {
     }
 
     @Test
+    void aDiskThatStaysSlowDelaysTheOthersOnlyBriefly(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 2, 1, 1)) {
+            writeSlowly(cluster, 300);
+            for (int i = 0; i < 100; i++) {
+                cluster.node(2).stall(0);
+                var slow = cluster.node(1).produce("slow " + i, true);
+                cluster.pass(2 * SOON_MS);
+                assertCommitsSoon(cluster, 1);
+                cluster.pass(300);
+                assertFalse(slow.isDone(), "the follower does not have the record");
+                cluster.node(2).endStalls();
+                cluster.pass(2 * SOON_MS);
+                assertEquals(ErrorCode.NONE, slow.getNow(ErrorCode.REQUEST_TIMED_OUT));
+            }
+        }
+    }
+
+    @Test
+    void aDiskThatHasRecoveredNeedsOneRequestForAWrite(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 2, 1, 1)) {
+            writeSlowly(cluster, 300);
+            // Writes that are left behind early must not count as stalls themselves.
+            for (int i = 0; i < 100; i++) {
+                writeSlowly(cluster, 100);
+            }
+            cluster.node(2).sent.clear();
+            writeSlowly(cluster, 100);
+
+            assertEquals(1, cluster.node(2).sent.get(0).size());
+        }
+    }
+
+    private static void writeSlowly(ReplicatedPartition cluster, int ms) {
+        cluster.node(2).stall(0);
+        var append = cluster.node(1).produce("slow", true);
+        cluster.pass(ms);
+        cluster.node(2).endStalls();
+        cluster.pass(2 * SOON_MS);
+        assertEquals(ErrorCode.NONE, append.getNow(ErrorCode.REQUEST_TIMED_OUT));
+    }
+
+    @Test
     void onlyTheStalledPartitionLeavesTheIsr(@TempDir Path directory) {
         try (var cluster = cluster(directory, 2, 1, 1)) {
             cluster.node(2).stall(0);
