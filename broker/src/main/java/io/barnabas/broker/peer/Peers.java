@@ -46,6 +46,11 @@ public interface Peers extends AutoCloseable {
         return this.<FetchResponse>send(nodeId, Lane.BULK, request, timeoutMs).thenCompose(use);
     }
 
+    /** The memory that all responses from other nodes share. If it is used up, large ones wait. */
+    default long responseMemoryBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /**
      * Closes a connection, and prefers another address of the host for the next one. The name of a bootstrap server may
      * stand for several nodes, and the one that answers may be of no use.

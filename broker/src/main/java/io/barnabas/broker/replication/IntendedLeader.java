@@ -49,6 +49,11 @@ public record IntendedLeader(Peers peers, Supplier<MetadataImage> image) impleme
     }
 
     @Override
+    public long responseMemoryBytes() {
+        return peers.responseMemoryBytes();
+    }
+
+    @Override
     public void close() {
         peers.close();
     }

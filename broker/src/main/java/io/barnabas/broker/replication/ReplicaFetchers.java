@@ -36,8 +36,6 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     private static final long MAX_ROUND_PAUSE_MS = 15_000;
 
     private static final long MIN_ROUND_PAUSE_MS = 100;
-    /** The memory for responses whose writes have stalled, in responses of the largest size. */
-    private static final long MAX_HELD_RESPONSES = 4;
 
     private final ReplicaFetchSettings settings;
     private final Peers peers;
@@ -83,7 +81,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
         this.peers = peers;
         this.activeEpochs = activeEpochs;
         this.acceptedFetchers = acceptedFetchers;
-        this.held = new HeldResponses(MAX_HELD_RESPONSES * settings.maxBytes());
+        this.held = new HeldResponses(settings.maxBytes(), peers);
         this.isrChanges = new IsrChanges(settings.brokerId(), settings.brokerEpoch(), controller, timer, telemetry);
         this.ioThreads = ioThreads;
         this.timer = timer;

@@ -201,17 +201,27 @@ class ReplicaFetchersTest {
 
     @Test
     void stalledWritesHoldLimitedMemory(@TempDir Path directory) {
+        assertStalledWritesHold(4 * (10 << 20), Long.MAX_VALUE, directory);
+    }
+
+    @Test
+    void stalledWritesLeaveMemoryForOtherResponses(@TempDir Path directory) {
+        assertStalledWritesHold(10 << 20, 20 << 20, directory);
+    }
+
+    private static void assertStalledWritesHold(int limitBytes, long responseMemoryBytes, Path directory) {
         var records = List.of("x".repeat(1_000_000));
         int partitions = 50;
         try (var cluster = cluster(directory, partitions + 1, 1, 1)) {
             var follower = cluster.node(2);
+            follower.responseMemoryBytes = responseMemoryBytes;
             for (int partition = 0; partition < partitions; partition++) {
                 follower.stall(partition);
                 var unused = cluster.node(1).produce(partition, records, false);
                 cluster.pass(SECOND_MS);
             }
-            // As many as fit into four times replica.fetch.response.max.bytes, and the one that the fetcher waits for.
-            assertEquals(4 * (10 << 20) / 1_000_000 + 1, follower.lentResponses);
+            // As many as fit into the limit, and the one that the fetcher waits for.
+            assertEquals(limitBytes / 1_000_000 + 1, follower.lentResponses);
 
             follower.endStalls();
             cluster.pass(SECOND_MS);

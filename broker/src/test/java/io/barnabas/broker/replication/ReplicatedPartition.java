@@ -277,6 +277,8 @@ final class ReplicatedPartition implements AutoCloseable {
         final Map<Integer, List<FetchRequest>> sent = new HashMap<>();
         /** How many responses occupy their buffers. */
         int lentResponses;
+        /** See {@link Peers#responseMemoryBytes}. */
+        long responseMemoryBytes = Long.MAX_VALUE;
         /** The turns of workers that have stalled. */
         private final List<Runnable> stalled = new ArrayList<>();
 
@@ -411,6 +413,11 @@ final class ReplicatedPartition implements AutoCloseable {
                             lentResponses++;
                             return ReusedBuffer.after(response, use).thenRun(() -> lentResponses--);
                         });
+            }
+
+            @Override
+            public long responseMemoryBytes() {
+                return responseMemoryBytes;
             }
 
             @Override

@@ -94,6 +94,12 @@ public final class PeerConnections implements Peers {
     }
 
     @Override
+    public long responseMemoryBytes() {
+        // Clients and other nodes have pools of the same size, and one frame may fill a pool.
+        return limits.maxRequestBytes();
+    }
+
+    @Override
     public void tryAnotherAddress(int nodeId, Lane lane) {
         connection(nodeId, lane, 0).tryAnotherAddress();
     }
