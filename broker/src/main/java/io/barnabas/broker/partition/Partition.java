@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 import io.barnabas.broker.telemetry.TopicTelemetry;
 import io.barnabas.protocol.ErrorCode;
@@ -13,7 +12,6 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.compaction.RemovalLimit;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.file.StorageException;
-import io.barnabas.storage.log.AbandonedRecords;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.LogConfig;
@@ -50,14 +48,11 @@ public final class Partition {
     /** Appends that are complete once they are written on this broker (acks=1). */
     private final PendingAppends unwritten = new PendingAppends(this);
 
+    private final Following following = new Following(this, unwritten);
     private final PendingDeletions deletions = new PendingDeletions();
     private final PageCacheGuess pageCache = new PageCacheGuess();
     /** Tracks the followers; null unless this broker leads the partition and there are followers. */
     private volatile Followers followers;
-    /** The high watermark and log start offset in the last response to this follower in this leader epoch. */
-    private long leaderHighWatermark;
-
-    private long leaderLogStartOffset;
 
     private volatile Leadership leadership = Leadership.NONE;
     private volatile EpochLimit removalLimit = new EpochLimit(-1, RemovalLimit.UNKNOWN);
@@ -106,8 +101,8 @@ public final class Partition {
     }
 
     /**
-     * The log, for reading on any thread; only this class changes it. A move to another log directory replaces it by
-     * another object.
+     * The log, for reading on any thread; only this class and {@link Following} change it. A move to another log
+     * directory replaces it by another object.
      */
     public PartitionLog log() {
         return log;
@@ -156,6 +151,11 @@ public final class Partition {
 
     public Leadership leadership() {
         return leadership;
+    }
+
+    /** Makes the changes to the log that its leader demands, if that is another broker. */
+    public Following following() {
+        return following;
     }
 
     /** The requests that wait for new committed records. */
@@ -247,7 +247,7 @@ public final class Partition {
         return log.startVerification(producerId, epoch, sequence, supportsEpochBump, nowMs);
     }
 
-    private AppendResult rejected(ErrorCode error) {
+    AppendResult rejected(ErrorCode error) {
         return new AppendResult.Rejected(error, null, List.of(), log.view().logStartOffset());
     }
 
@@ -271,7 +271,8 @@ public final class Partition {
         }
     }
 
-    private void touch() {
+    /** Worker only. Has the log written and committed at the end of this drain. */
+    void touch() {
         if (!touched) {
             touched = true;
             worker.touch(this);
@@ -352,7 +353,7 @@ public final class Partition {
         long end = log.view().logEndOffset();
         if (!leadership.local()) {
             // First, because the next fetch tells the leader where this log begins.
-            followLeader();
+            following.takeLeaderOffsets();
             unwritten.completeBelow(end);
             return;
         }
@@ -363,66 +364,6 @@ public final class Partition {
             followers.appendedUpTo(end);
             commit(committedOffset(followers), newBytes, Waiters.ANY_NUMBER);
         }
-    }
-
-    /** Applies the leader's high watermark and log start offset, but not beyond the end of this log. */
-    private void followLeader() {
-        if (log.advanceHighWatermark(leaderHighWatermark)) {
-            waiters.advanced(0, Waiters.ANY_NUMBER, Waiters.ANY_NUMBER);
-        }
-        var view = log.view();
-        if (leaderLogStartOffset > view.logStartOffset() && leaderLogStartOffset <= view.highWatermark()) {
-            try {
-                log.advanceLogStart(leaderLogStartOffset);
-            } catch (StorageException e) {
-                LOG.debug(
-                        "The log start offset of {} cannot be raised and stays at {}", this, view.logStartOffset(), e);
-            }
-        }
-    }
-
-    /**
-     * Worker only. Truncates the log of this follower to an offset, because it diverges from the leader's log.
-     *
-     * @param done called once on the worker: with null if the log is truncated or this broker leads the partition now, or
-     *     with the reason why not
-     */
-    public void truncateTo(long offset, Consumer<String> done) {
-        worker.assertOwner();
-        cut(offset, () -> log.truncateTo(offset, clock.nowMs()), done);
-    }
-
-    /**
-     * Worker only. Deletes all records of this follower, and restarts its log at another offset, because the leader has
-     * none of these records.
-     *
-     * @param done like that of {@link #truncateTo}
-     */
-    public void restartAt(long offset, Consumer<String> done) {
-        worker.assertOwner();
-        cut(0, () -> log.truncateFullyAndStartAt(offset, clock.nowMs()), done);
-    }
-
-    private interface Cut {
-        void make() throws StorageException;
-    }
-
-    private void cut(long fromOffset, Cut cut, Consumer<String> done) {
-        worker.runLast(() -> {
-            String refusal = "an unexpected failure";
-            try {
-                // This broker may have become the leader at the end of the same drain.
-                if (!leadership.local()) {
-                    AbandonedRecords.keep(log, fromOffset, leadership.epoch());
-                    cut.make();
-                }
-                refusal = null;
-            } catch (StorageException e) {
-                refusal = e.getMessage();
-            } finally {
-                done.accept(refusal);
-            }
-        });
     }
 
     /**
@@ -524,54 +465,6 @@ public final class Partition {
             known.update(leadership.replicas(), isr, partitionEpoch);
         }
         reviewFollowers();
-    }
-
-    /**
-     * Worker only. Appends batches as the leader stored them. Their buffer must stay valid until {@code done} is called.
-     *
-     * @param leaderEpoch the epoch in which they were fetched
-     * @param highWatermark the leader's high watermark
-     * @param logStartOffset where the leader's log begins
-     * @param done called once, after this method has returned: with null if all batches are written, or with the reason
-     *     why they are not
-     */
-    public void appendFetched(
-            ByteBuffer batches,
-            int leaderEpoch,
-            long highWatermark,
-            long logStartOffset,
-            long nowMs,
-            Consumer<String> done) {
-        worker.assertOwner();
-        int sizeBytes = batches.remaining();
-        // Even if a batch is rejected, those before it are staged and must be written.
-        touch();
-        var result = stageFetched(batches, leaderEpoch, highWatermark, logStartOffset, nowMs);
-        if (result instanceof AppendResult.Rejected rejected) {
-            String reason = rejected.error() + (rejected.message() == null ? "" : ", " + rejected.message());
-            worker.runLast(() -> done.accept(reason));
-        } else {
-            telemetry.replicatedIn(sizeBytes);
-            long lastOffset = ((AppendResult.Appended) result).lastOffset();
-            unwritten.add(lastOffset, error -> done.accept(error == ErrorCode.NONE ? null : error.toString()));
-        }
-    }
-
-    private AppendResult stageFetched(
-            ByteBuffer batches, int leaderEpoch, long highWatermark, long logStartOffset, long nowMs) {
-        if (isOffline()) {
-            return rejected(ErrorCode.KAFKA_STORAGE_ERROR);
-        }
-        if (leadership.local() || leadership.epoch() != leaderEpoch) {
-            return rejected(ErrorCode.FENCED_LEADER_EPOCH);
-        }
-        leaderHighWatermark = highWatermark;
-        leaderLogStartOffset = logStartOffset;
-        try {
-            return log.stage(batches, leaderEpoch, AppendOrigin.REPLICATION, nowMs);
-        } catch (StorageException e) {
-            return rejected(ErrorCode.KAFKA_STORAGE_ERROR);
-        }
     }
 
     /**
@@ -766,9 +659,7 @@ public final class Partition {
         }
         leadership = next;
         if (next.epoch() != before.epoch()) {
-            // After an unclean election, these offsets may belong to other records.
-            leaderHighWatermark = 0;
-            leaderLogStartOffset = 0;
+            following.forgetLeaderOffsets();
         }
         takeFollowers(next, newLeaderEpoch);
         if (next.local()) {

@@ -56,7 +56,7 @@ final class CopyWriter {
                         copy.partition.log(),
                         data.divergingEpoch().epoch(),
                         data.divergingEpoch().endOffset());
-                copy.partition.truncateTo(end, refusal -> {
+                copy.partition.following().truncateTo(end, refusal -> {
                     if (refusal != null) {
                         pause.accept(copy, refusal);
                     }
@@ -94,7 +94,7 @@ final class CopyWriter {
         boolean overlaps = records.hasRemaining() && baseOffset(records) < log.logEndOffset();
         if (isObsolete && (overlaps || mayDiffer(copy))) {
             long start = overlaps ? baseOffset(records) : log.logEndOffset();
-            copy.partition.restartAt(start, refusal -> {
+            copy.partition.following().restartAt(start, refusal -> {
                 if (refusal != null) {
                     pause.accept(copy, refusal);
                     finished.run();
@@ -127,15 +127,22 @@ final class CopyWriter {
     }
 
     private void store(Copy copy, PartitionData data, ByteBuffer records, Runnable finished) {
-        copy.partition.appendFetched(
-                records, copy.leaderEpoch, data.highWatermark(), data.logStartOffset(), clock.nowMs(), refusal -> {
-                    if (refusal == null) {
-                        copy.errors = 0;
-                    } else {
-                        pause.accept(copy, refusal);
-                    }
-                    finished.run();
-                });
+        copy.partition
+                .following()
+                .append(
+                        records,
+                        copy.leaderEpoch,
+                        data.highWatermark(),
+                        data.logStartOffset(),
+                        clock.nowMs(),
+                        refusal -> {
+                            if (refusal == null) {
+                                copy.errors = 0;
+                            } else {
+                                pause.accept(copy, refusal);
+                            }
+                            finished.run();
+                        });
     }
 
     /** Leaves out the last batch if the size limit of the request has cut it off. */

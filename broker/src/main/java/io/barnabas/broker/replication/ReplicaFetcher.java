@@ -578,7 +578,7 @@ final class ReplicaFetcher {
                     leaderEnd,
                     end - 1,
                     leaderId);
-            copy.partition.truncateTo(leaderEnd, refusal -> cut(copy, refusal));
+            copy.partition.following().truncateTo(leaderEnd, refusal -> cut(copy, refusal));
         } else if (leaderEnd < end
                 || leaderStart > end
                 || view.sizeBytes() == 0 && leaderStart < view.logStartOffset()) {
@@ -593,7 +593,7 @@ final class ReplicaFetcher {
                     leaderId,
                     leaderStart,
                     leaderEnd);
-            copy.partition.restartAt(leaderStart, refusal -> cut(copy, refusal));
+            copy.partition.following().restartAt(leaderStart, refusal -> cut(copy, refusal));
         } else {
             resume(copy);
         }
