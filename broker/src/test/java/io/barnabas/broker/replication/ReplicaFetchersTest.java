@@ -1,14 +1,20 @@
 package io.barnabas.broker.replication;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -197,6 +203,58 @@ class ReplicaFetchersTest {
 
             assertEquals(List.of(1, 2), cluster.state.isr());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void stallsAndElectionsLoseNoRecordAndNoBuffer(long seed, @TempDir Path directory) {
+        var random = new Random(seed);
+        var all = List.of(1, 2, 3);
+        try (var cluster = new ReplicatedPartition(directory, 3, 1, 1, 10, 1)) {
+            // So each fetcher has a partition for which it leaves a stalled one behind.
+            all.forEach(id -> cluster.leadAnother(id, id));
+            cluster.pass(SECOND_MS);
+            var acknowledged = new ArrayList<String>();
+            var tooEarly = new ArrayList<String>();
+            // The time is shorter than replica.lag.time.max.ms, so all replicas stay in sync.
+            for (int step = 0; step < 400; step++) {
+                var node = cluster.node(1 + random.nextInt(3));
+                switch (random.nextInt(12)) {
+                    case 0 -> cluster.elect(node.id, all);
+                    case 1 -> node.stall(0);
+                    case 2, 3, 4 -> node.endStalls();
+                    default -> {
+                        var value = "<record " + step + ">";
+                        var append = cluster.node(cluster.state.leaderId()).produce(value, true);
+                        var unused = append.thenAccept(error -> {
+                            if (error == ErrorCode.NONE) {
+                                boolean allHaveIt = all.stream()
+                                        .allMatch(id -> text(cluster.node(id)).contains(value));
+                                (allHaveIt ? acknowledged : tooEarly).add(value);
+                            }
+                        });
+                    }
+                }
+                cluster.pass(random.nextBoolean() ? random.nextInt(3) : random.nextInt(120));
+            }
+            all.forEach(id -> cluster.node(id).endStalls());
+            cluster.pass(3 * SECOND_MS);
+
+            assertEquals(List.of(), tooEarly);
+            assertFalse(acknowledged.isEmpty());
+            var log = text(cluster.node(1));
+            acknowledged.forEach(value -> assertTrue(log.contains(value), value));
+            for (int id : all) {
+                assertEquals(log, text(cluster.node(id)));
+                assertEquals(0, cluster.node(id).lentResponses);
+            }
+        }
+    }
+
+    private static String text(ReplicatedPartition.Node node) {
+        return StandardCharsets.ISO_8859_1
+                .decode(assertDoesNotThrow(node::content))
+                .toString();
     }
 
     @Test
