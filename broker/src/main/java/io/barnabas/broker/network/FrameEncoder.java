@@ -19,7 +19,8 @@ import io.netty.channel.ChannelHandlerContext;
  * the files (sendfile), unless they are few ({@link GatheredRegion}) or must be encrypted ({@link TlsWrites}).
  */
 public final class FrameEncoder {
-    private static final int FIRST_BYTES = 256;
+    /** Enough for a Produce or Fetch response about one partition. */
+    private static final int FIRST_BYTES = 128;
     /**
      * The largest message that is encoded. The limit depends on the heap, because a message is copied as it grows and
      * once more when it is sent.

@@ -101,7 +101,9 @@ final class GatheredRegion extends AbstractReferenceCounted implements FileRegio
             if (chunk instanceof Chunk.FileRange range) {
                 LeasedRegion.copy(range.source(), range.position() + skipped, bytes, piece);
             } else if (chunk instanceof Chunk.Bytes held) {
-                piece.writeBytes(held.buffer().slice(held.buffer().position() + skipped, bytes));
+                var free = piece.internalNioBuffer(piece.writerIndex(), bytes);
+                free.put(free.position(), held.buffer(), held.buffer().position() + skipped, bytes);
+                piece.writerIndex(piece.writerIndex() + bytes);
             }
             skipped = 0;
         }

@@ -294,8 +294,7 @@ public final class WireWriter {
 
     private void seal() {
         if (position > start) {
-            sealed.add(new Chunk.Bytes(
-                    ByteBuffer.wrap(memory, start, position - start).slice()));
+            sealed.add(new Chunk.Bytes(ByteBuffer.wrap(memory, start, position - start)));
             sealedBytes += position - start;
             start = position;
         }

@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.RecordBatch;
-import io.barnabas.protocol.wire.RecordBytes;
 
 /**
  * Checks the records of a Produce request before they are appended: each partition must have exactly one batch of the
@@ -24,13 +23,12 @@ final class ProduceChecks {
     private ProduceChecks() {}
 
     /** Returns the first problem, or null if there is none. The checks have the same order as in Kafka. */
-    static Problem check(short version, RecordBytes records) {
-        if (records == null || records.sizeBytes() < RecordBatch.LOG_OVERHEAD_BYTES) {
+    static Problem check(short version, ByteBuffer buffer) {
+        if (buffer.remaining() < RecordBatch.LOG_OVERHEAD_BYTES) {
             return new Problem(
                     ErrorCode.INVALID_RECORD,
                     "Produce requests with version " + version + " must have at least one record batch per partition");
         }
-        ByteBuffer buffer = records.buffer();
         int start = buffer.position();
         if (buffer.remaining() <= MAGIC_OFFSET || buffer.get(start + MAGIC_OFFSET) != 2) {
             return new Problem(
@@ -58,11 +56,10 @@ final class ProduceChecks {
     }
 
     /** Whether the first batch belongs to a transaction; false if it is incomplete. */
-    static boolean isTransactional(RecordBytes records) {
-        if (records == null || records.sizeBytes() < RecordBatch.HEADER_SIZE_BYTES) {
+    static boolean isTransactional(ByteBuffer buffer) {
+        if (buffer.remaining() < RecordBatch.HEADER_SIZE_BYTES) {
             return false;
         }
-        ByteBuffer buffer = records.buffer();
         int start = buffer.position();
         return buffer.get(start + MAGIC_OFFSET) == 2
                 && (buffer.getShort(start + ATTRIBUTES_OFFSET) & TRANSACTIONAL_BIT) != 0;

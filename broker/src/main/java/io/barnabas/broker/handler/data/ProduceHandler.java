@@ -2,6 +2,7 @@ package io.barnabas.broker.handler.data;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -30,6 +31,7 @@ import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
 import io.barnabas.protocol.message.ProduceResponse.TopicProduceResponse;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.runtime.Clock;
 
 /**
@@ -117,7 +119,9 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
             for (PartitionProduceData partition : topic.partitionData()) {
                 var response = new PartitionProduceResponse().index(partition.index());
                 topicResponse.partitionResponses().add(response);
-                boolean isTransactional = ProduceChecks.isTransactional(partition.records());
+                var batches = Objects.requireNonNullElse(partition.records(), RecordBytes.EMPTY)
+                        .buffer();
+                boolean isTransactional = ProduceChecks.isTransactional(batches);
                 if (isTransactional && !mayUse(context, request.transactionalId())) {
                     return refused(context, request, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
                 }
@@ -126,7 +130,7 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
                     continue;
                 }
                 var id = new TopicIdPartition(topic.topicId(), name, partition.index());
-                var append = append(call, id, partition, response, refusal);
+                var append = append(call, id, batches, response, refusal);
                 if (append == null) {
                     continue;
                 }
@@ -197,7 +201,7 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
     private ProduceAppend append(
             ProduceCall call,
             TopicIdPartition id,
-            PartitionProduceData data,
+            ByteBuffer batches,
             PartitionProduceResponse response,
             ErrorCode refusal) {
         if (id.topic() == null) {
@@ -214,7 +218,7 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
             call.reject(response, ErrorCode.UNKNOWN_TOPIC_ID, null);
             return null;
         }
-        var problem = ProduceChecks.check(call.context().apiVersion(), data.records());
+        var problem = ProduceChecks.check(call.context().apiVersion(), batches);
         if (problem != null) {
             call.reject(response, problem.error(), problem.message());
             return null;
@@ -235,7 +239,7 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
             call.reject(response, name, ErrorCode.NOT_LEADER_OR_FOLLOWER);
             return null;
         }
-        return new ProduceAppend(call, partition, data.records().buffer(), response);
+        return new ProduceAppend(call, partition, batches, response);
     }
 
     /**
