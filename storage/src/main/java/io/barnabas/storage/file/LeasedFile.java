@@ -25,7 +25,6 @@ public final class LeasedFile implements FileSource {
     private final AtomicInteger responses = new AtomicInteger();
 
     private boolean heldBySet;
-    private volatile int timesOpened;
 
     LeasedFile(OpenFiles set, Path path) {
         this.set = set;
@@ -73,18 +72,12 @@ public final class LeasedFile implements FileSource {
             fresh = channel == null;
             if (fresh) {
                 channel = create ? set.disk().openOrCreate(path) : set.disk().open(path);
-                timesOpened++;
             }
             heldBySet = true;
             holds.set(2);
         }
         set.opened(this, fresh);
         return channel;
-    }
-
-    /** How often the file was opened. The writer must set the channel's position again after each time. */
-    public int timesOpened() {
-        return timesOpened;
     }
 
     /** The open channel. Precondition: the caller holds a lease. */

@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.LeasedFile;
+import io.barnabas.storage.file.PositionalWrites;
 import io.barnabas.storage.index.TimeIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,6 @@ final class BatchFile {
 
     private volatile int sizeBytes;
     private volatile boolean damageTold;
-    private int positionedAtOpen;
 
     BatchFile(LeasedFile file, long baseOffset, int sizeBytes) {
         this.file = file;
@@ -46,24 +46,11 @@ final class BatchFile {
         sizeBytes = fileSizeBytes;
     }
 
-    /** Writes buffers at the end by as few system calls as the platform allows. Only the log's owner may call this. */
+    /** Writes buffers at the end with few system calls. Only the log's owner may call this. */
     void write(ByteBuffer[] buffers, int count, int totalBytes) throws IOException {
         var channel = file.acquireOrCreate();
         try {
-            if (positionedAtOpen != file.timesOpened()) {
-                channel.position(sizeBytes);
-                positionedAtOpen = file.timesOpened();
-            }
-            long left = totalBytes;
-            int first = 0;
-            while (left > 0) {
-                left -= count - first == 1
-                        ? channel.write(buffers[first])
-                        : channel.write(buffers, first, count - first);
-                while (first < count && !buffers[first].hasRemaining()) {
-                    first++;
-                }
-            }
+            PositionalWrites.write(channel, sizeBytes, buffers, count);
         } finally {
             file.release();
         }
@@ -75,7 +62,6 @@ final class BatchFile {
      * log's owner may call this.
      */
     void cutBack() throws IOException {
-        positionedAtOpen = 0;
         try {
             var channel = file.acquire();
             try {
@@ -100,8 +86,6 @@ final class BatchFile {
         try {
             channel.truncate(position);
             Disk.force(channel);
-            channel.position(position);
-            positionedAtOpen = file.timesOpened();
         } finally {
             file.release();
         }
