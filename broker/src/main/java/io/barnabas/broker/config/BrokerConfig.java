@@ -133,7 +133,8 @@ public final class BrokerConfig {
 
     /** The value of an INT or SHORT key. */
     public int intValue(String name) {
-        return value(name) instanceof Short small ? small : (Integer) value(name);
+        var value = value(name);
+        return value instanceof Short small ? small : (Integer) value;
     }
 
     /** The value of a whole number. A time in ms is at most {@link #NEVER_MS}. */

@@ -2,13 +2,11 @@ package io.barnabas.broker.simulation;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.metadata.image.MetadataImage;
@@ -82,18 +80,16 @@ final class CommittedRecords {
      * Checks that the replicas that are in sync by the committed metadata have everything below the high watermark. Any
      * of them may be elected next.
      *
-     * @param runs whether a broker runs and has registered. Until then, the metadata may count an earlier process as in
-     *     sync
-     * @param replicas the replicas of a broker
+     * @param nodes by id. Until a broker serves, the metadata may count an earlier process as in sync
      */
-    void checkInSync(MetadataImage image, IntPredicate runs, IntFunction<Collection<Partition>> replicas) {
+    void checkInSync(MetadataImage image, IntFunction<SimulatedNode> nodes) {
         for (var topic : image.topics().all()) {
             for (var partition : topic.partitions()) {
                 var id = new TopicIdPartition(topic.id(), topic.name(), partition.partition());
                 long highWatermark = highWatermarks.getOrDefault(id, 0L);
                 for (int member : partition.isr()) {
-                    long end =
-                            highWatermark == 0 || !runs.test(member) ? highWatermark : end(replicas.apply(member), id);
+                    var node = nodes.apply(member);
+                    long end = highWatermark == 0 || !node.isServing() ? highWatermark : end(node, id);
                     if (end < highWatermark) {
                         throw new AssertionError(
                                 id + " has the high watermark " + highWatermark + ", but the log of node " + member
@@ -104,13 +100,9 @@ final class CommittedRecords {
         }
     }
 
-    private static long end(Collection<Partition> replicas, TopicIdPartition id) {
-        for (var replica : replicas) {
-            if (replica.id().equals(id)) {
-                return replica.log().view().logEndOffset();
-            }
-        }
-        return 0;
+    private static long end(SimulatedNode node, TopicIdPartition id) {
+        var replica = node.partition(id.topicPartition());
+        return replica != null && replica.id().equals(id) ? replica.log().view().logEndOffset() : 0;
     }
 
     private static void checkOrder(int nodeId, Partition partition, LogView view) {

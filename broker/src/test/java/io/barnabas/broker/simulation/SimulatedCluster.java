@@ -1,6 +1,5 @@
 package io.barnabas.broker.simulation;
 
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -260,10 +259,12 @@ final class SimulatedCluster {
         if (oldMetadata.right() != null) {
             return oldMetadata.right();
         }
-        return machines.stream()
-                .map(machine -> machine.node().image())
-                .max(Comparator.comparingLong(MetadataImage::index))
-                .orElseThrow();
+        var newest = machines.get(0).node().image();
+        for (var machine : machines) {
+            var image = machine.node().image();
+            newest = image.index() > newest.index() ? image : newest;
+        }
+        return newest;
     }
 
     boolean has(String topic) {
@@ -302,9 +303,7 @@ final class SimulatedCluster {
         }
         oldMetadata.check();
         if (durable || !crashes.mayHaveLost()) {
-            committed.checkInSync(newestImage(), id -> machine(id).node().isServing(), id -> machine(id)
-                    .node()
-                    .partitions());
+            committed.checkInSync(newestImage(), id -> machine(id).node());
         }
         return true;
     }

@@ -15,6 +15,9 @@ final class SimulatedMachine {
     private final EventQueue events;
     private final SimulatedQuorum quorum;
     private final BrokerConfig config;
+    /** Needed after every event; the config would parse it each time. */
+    private final int nodeId;
+
     private Uuid directoryId;
     private SimulatedDisk disk = new SimulatedDisk();
     private SimulatedNode node;
@@ -28,12 +31,13 @@ final class SimulatedMachine {
         this.events = network.events();
         this.quorum = quorum;
         this.config = config;
+        this.nodeId = config.nodeId();
         this.directoryId = new Uuid(7, config.nodeId());
         SimulatedNode.format(disk, config.nodeId(), directoryId);
     }
 
     int nodeId() {
-        return config.nodeId();
+        return nodeId;
     }
 
     /** The node that runs here now, or ran here last. */
