@@ -58,6 +58,10 @@ final class RealEnvironment implements BrokerEnvironment {
         this.telemetry = telemetry;
         this.limits = limits;
         threadCounts = ThreadCounts.of(config, Runtime.getRuntime().availableProcessors());
+        LOG.info(
+                "Network threads: {}. Threads for each log directory: up to {} that write, and as many that read",
+                threadCounts.network(),
+                threadCounts.disk());
         readThreads = diskThreads("read");
         ioThreads = new IoThreads("io", threadCounts.network());
         probe = new LoopProbe(ioThreads);

@@ -194,7 +194,7 @@ final class ConfigChecks {
                                 .nearest(name)
                                 .map(near -> ": did you mean " + near + "?")
                                 .orElse(", which is ignored."));
-            } else if (!EffectiveKeys.BROKER.contains(known.get().name())
+            } else if (!EffectiveKeys.isEffectiveInFile(name)
                     && known.get().differsFromDefault(entry.getValue())) {
                 idle.add(name);
             }

@@ -321,7 +321,14 @@ public final class EffectiveKeys {
     /** Whether only the file counts for this key, although a dynamic config is accepted, as in Kafka. */
     public static boolean isIgnoredAtRunTime(String name) {
         var key = ConfigSynonyms.withoutPrefix(name);
-        return isEffective(key) && (key.startsWith("sasl.") || OF_THE_FILE_ONLY.contains(key));
+        return isEffectiveInFile(name) && (key.startsWith("sasl.") || OF_THE_FILE_ONLY.contains(key));
+    }
+
+    /** Whether this name, which may have the prefix of a listener, has any effect in the file. */
+    static boolean isEffectiveInFile(String name) {
+        var key = ConfigSynonyms.withoutPrefix(name);
+        // All listeners share their threads.
+        return BROKER.contains(key) && (key.equals(name) || !key.equals("num.network.threads"));
     }
 
     /** The configs of a topic that have no effect although they differ from the default, in alphabetical order. */

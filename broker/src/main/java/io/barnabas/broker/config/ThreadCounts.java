@@ -5,8 +5,7 @@ package io.barnabas.broker.config;
  * files repeat these defaults, and their authors have not chosen them for the machine.
  *
  * @param network threads for the connections
- * @param disk threads that write to one log directory, and as many that read from it. They exist only while they have
- *     work
+ * @param disk threads that write to one log directory, and as many that read from it. They end when they have no work
  */
 public record ThreadCounts(int network, int disk) {
     /** Enough to keep a disk busy, and to go on if some of them stall. */

@@ -207,6 +207,14 @@ class BrokerConfigTest {
     }
 
     @Test
+    void threadsOfOneListenerAreReportedAsWithoutEffect() {
+        var key = "listener.name.plaintext.num.network.threads";
+        var warnings = with(key, "4").warnings();
+        assertTrue(warnings.stream().anyMatch(w -> w.contains("no effect") && w.contains(key)), warnings::toString);
+        assertFalse(EffectiveKeys.isIgnoredAtRunTime(key), "the file is of no help");
+    }
+
+    @Test
     void aSaslKeyIsKnownWithThePrefixOfAMechanism() {
         var key = "listener.name.sso.oauthbearer.sasl.oauthbearer.jwks.endpoint.url";
         assertEquals(with().warnings(), with(key, "file:/keys.json").warnings());
