@@ -126,7 +126,7 @@ final class GroupMember extends SimulatedClient {
 
     private void failed(ErrorCode error) {
         log(error.toString());
-        if (error == ErrorCode.GROUP_ID_NOT_FOUND) {
+        if (error == ErrorCode.GROUP_ID_NOT_FOUND && !isAtFormerCoordinator("__consumer_offsets", group.groupId())) {
             group.notFound();
         }
         switch (error) {

@@ -79,6 +79,18 @@ abstract class SimulatedClient {
         return home != SimulatedNetwork.OUTSIDE && home == connectedWith;
     }
 
+    /**
+     * Whether the broker of this connection still coordinates this id only because it has not heard of its successor.
+     * As in Kafka, it cannot commit records then, but it answers from the state that it has.
+     */
+    final boolean isAtFormerCoordinator(String topic, String id) {
+        var partitions = cluster.newestImage().topics().byName(topic);
+        int leader = partitions
+                .partition(Math.abs(id.hashCode() % partitions.partitionCount()))
+                .leader();
+        return leader != connection.server().nodeId();
+    }
+
     /** Disconnects from the current broker, and connects to any. */
     final void leave() {
         home = SimulatedNetwork.OUTSIDE;
