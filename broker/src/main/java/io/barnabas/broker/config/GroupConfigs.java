@@ -74,6 +74,35 @@ public final class GroupConfigs {
         }
     }
 
+    /** The value that counts for a group. Its own was checked against the controller's range, which may be wider. */
+    static Object inEffect(BrokerConfig broker, Map<String, String> configs, String key) {
+        if (configs.get(key) == null) {
+            return defaultOf(broker, key);
+        }
+        Object own;
+        try {
+            own = value(broker, configs, key);
+        } catch (ConfigException e) {
+            // A controller of another version, or of Apache Kafka, accepted this value.
+            return defaultOf(broker, key);
+        }
+        for (var bounds : BOUNDS) {
+            if (bounds.key.equals(key)) {
+                int least = bounds.least == null ? Integer.MIN_VALUE : broker.intValue(bounds.least);
+                int most = bounds.most == null ? Integer.MAX_VALUE : broker.intValue(bounds.most);
+                return Math.max(least, Math.min(most, (Integer) own));
+            }
+        }
+        return own;
+    }
+
+    /** A group names one assignor, and the broker lists all, of which the first is the default. */
+    private static Object defaultOf(BrokerConfig broker, String key) {
+        return key.equals(STREAMS_ASSIGNOR)
+                ? broker.list("group.streams.assignors").stream().findFirst().orElse(null)
+                : value(broker, Map.of(), key);
+    }
+
     /** Checks the list as it was written: the parser would drop duplicates. */
     private static void checkTags(String list) {
         var tags = list == null || list.isBlank()

@@ -26,6 +26,11 @@ final class GroupRanges {
                 throw new ConfigException(kind + HEARTBEAT + " must be less than " + kind + SESSION);
             }
         }
+        for (var what : List.of("delivery.count.limit", "partition.max.record.locks", "record.lock.duration.ms")) {
+            notBelow(config, "group.share.max." + what, "group.share." + what);
+            notBelow(config, "group.share." + what, "group.share.min." + what);
+        }
+        notBelow(config, "group.share.max.share.sessions", "group.share.max.size");
         notAbove(config, "group.streams.num.standby.replicas", "group.streams.max.standby.replicas");
         notBelow(config, "group.streams.task.offset.interval.ms", "group.streams.min.task.offset.interval.ms");
         notAbove(config, "group.streams.num.warmup.replicas", "group.streams.max.warmup.replicas");

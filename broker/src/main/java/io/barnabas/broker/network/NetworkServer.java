@@ -116,6 +116,7 @@ public final class NetworkServer implements AutoCloseable {
                 connectionIds.incrementAndGet(),
                 listenerName,
                 channel.remoteAddress().getAddress(),
+                channel.remoteAddress().getPort(),
                 channel.eventLoop(),
                 pipeline.registry().authorizer());
         connection.whenOfNode(() -> PeerSockets.detectSilence(channel));

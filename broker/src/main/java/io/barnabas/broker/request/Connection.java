@@ -1,6 +1,9 @@
 package io.barnabas.broker.request;
 
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 import io.barnabas.broker.client.acl.Host;
@@ -17,6 +20,7 @@ public final class Connection {
     private final long id;
     private final String listenerName;
     private final InetAddress clientAddress;
+    private final int clientPort;
     private final Executor thread;
     private final Authorizer authorizer;
     private volatile Principal principal = Principal.ANONYMOUS;
@@ -29,13 +33,27 @@ public final class Connection {
     /** Null until an authorizer needs it. */
     private volatile RecentRights recentRights;
 
-    private Runnable whenClosed;
+    /** By owner; null until there is a task. */
+    private Map<Object, Runnable> whenClosed;
+
     private boolean closed;
 
+    /** For a client whose port is not known. */
     public Connection(long id, String listenerName, InetAddress clientAddress, Executor thread, Authorizer authorizer) {
+        this(id, listenerName, clientAddress, 0, thread, authorizer);
+    }
+
+    public Connection(
+            long id,
+            String listenerName,
+            InetAddress clientAddress,
+            int clientPort,
+            Executor thread,
+            Authorizer authorizer) {
         this.id = id;
         this.listenerName = listenerName;
         this.clientAddress = clientAddress;
+        this.clientPort = clientPort;
         this.thread = thread;
         this.authorizer = authorizer;
     }
@@ -52,6 +70,11 @@ public final class Connection {
 
     public InetAddress clientAddress() {
         return clientAddress;
+    }
+
+    /** The port of the client's socket; 0 if it is not known, as for a forwarded request. */
+    public int clientPort() {
+        return clientPort;
     }
 
     /** The client's address in the form that ACLs are compared with. */
@@ -120,21 +143,33 @@ public final class Connection {
     }
 
     /**
-     * Sets a task that runs when the client disconnects, or now if it already has. It replaces the earlier task. Called
-     * on the connection's thread.
+     * Sets a task that runs once when the client disconnects, or now if it already has. It replaces the earlier task of
+     * an equal owner. Called on the connection's thread.
      *
-     * @param task null for none
+     * @param task null for none. An owner that ends before the connection must remove its task so
      */
-    public void whenClosed(Runnable task) {
-        whenClosed = task;
-        if (closed && task != null) {
+    public void whenClosed(Object owner, Runnable task) {
+        if (task == null) {
+            if (whenClosed != null) {
+                whenClosed.remove(owner);
+            }
+        } else if (closed) {
             task.run();
+        } else {
+            if (whenClosed == null) {
+                whenClosed = new LinkedHashMap<>(4);
+            }
+            whenClosed.put(owner, task);
         }
     }
 
     /** The client has disconnected. Called on the connection's thread. */
     public void closed() {
         closed = true;
-        whenClosed(whenClosed);
+        if (whenClosed != null) {
+            var tasks = List.copyOf(whenClosed.values());
+            whenClosed = null;
+            tasks.forEach(Runnable::run);
+        }
     }
 }

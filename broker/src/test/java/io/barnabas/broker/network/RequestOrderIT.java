@@ -182,7 +182,7 @@ class RequestOrderIT {
             client.send(new HeartbeatRequest(), 4);
             var begun = heartbeat.next();
             var learned = new CountDownLatch(1);
-            begun.context.thread().execute(() -> begun.context.connection().whenClosed(learned::countDown));
+            begun.context.thread().execute(() -> begun.context.connection().whenClosed(this, learned::countDown));
             client.close();
             assertTrue(learned.await(DEADLINE_S, TimeUnit.SECONDS));
             begun.answer(new HeartbeatResponse());

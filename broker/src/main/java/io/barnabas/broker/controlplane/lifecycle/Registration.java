@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
 import io.barnabas.broker.replication.ParallelFetchers;
@@ -42,6 +43,7 @@ public final class Registration {
                         .maxSupportedVersion(range.highest())));
         request.features().add(PartitionHeap.ofThisProcess().asFeature());
         request.features().add(ParallelFetchers.asFeature());
+        request.features().add(GroupTypes.asFeature());
         return request;
     }
 }

@@ -28,7 +28,7 @@ public final class ConnectedNodes {
         if (name.matches()) {
             connection.thread().execute(() -> {
                 nodes.put(connection.id(), Long.parseLong(name.group(1)));
-                connection.whenClosed(() -> nodes.remove(connection.id()));
+                connection.whenClosed(this, () -> nodes.remove(connection.id()));
             });
         }
     }

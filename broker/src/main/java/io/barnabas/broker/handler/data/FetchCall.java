@@ -143,7 +143,7 @@ final class FetchCall implements Waiters.Waiter {
             deadline = timer.schedule(
                     reader.waitMs(fetched, limits), () -> context.thread().execute(() -> runStep(this::expire)));
             // The client may have asked for a wait of days.
-            context.connection().whenClosed(this::endWait);
+            context.connection().whenClosed(this, this::endWait);
         }
     }
 
@@ -267,7 +267,7 @@ final class FetchCall implements Waiters.Waiter {
         answered = true;
         if (deadline != null) {
             deadline.cancel();
-            context.connection().whenClosed(null);
+            context.connection().whenClosed(this, null);
         }
         tickets.forEach(Ticket::cancel);
         if (scope.changed() != null) {
