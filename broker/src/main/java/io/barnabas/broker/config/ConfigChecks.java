@@ -194,8 +194,7 @@ final class ConfigChecks {
                                 .nearest(name)
                                 .map(near -> ": did you mean " + near + "?")
                                 .orElse(", which is ignored."));
-            } else if (!EffectiveKeys.isEffectiveInFile(name)
-                    && known.get().differsFromDefault(entry.getValue())) {
+            } else if (!EffectiveKeys.isEffectiveInFile(name) && known.get().differsFromDefault(entry.getValue())) {
                 idle.add(name);
             }
             known.filter(definition -> definition.namesAnyTwice(entry.getValue()))
