@@ -5,8 +5,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -23,7 +26,9 @@ import io.barnabas.broker.coordinator.group.assignor.Assignors;
 import io.barnabas.broker.coordinator.group.records.LoggedRecords;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
+import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.Notice;
+import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.shard.ShardHost;
 import io.barnabas.broker.shard.TransactionalProducer;
@@ -53,6 +58,7 @@ public final class GroupCoordinator {
     private final GroupTotals totals;
     private final RebalanceLog rebalances;
     private final MemberMemory memberMemory;
+    private final Plugs plugs;
 
     private GroupCoordinator(
             GroupConfig config,
@@ -63,7 +69,9 @@ public final class GroupCoordinator {
             ShardHost<GroupShard> host,
             GroupTotals totals,
             RebalanceLog rebalances,
-            MemberMemory memberMemory) {
+            MemberMemory memberMemory,
+            Plugs plugs) {
+        this.plugs = plugs;
         this.memberMemory = memberMemory;
         this.config = config;
         this.consumerConfig = consumerConfig;
@@ -98,11 +106,13 @@ public final class GroupCoordinator {
         var totals = new GroupTotals();
         var rebalances = new RebalanceLog();
         int configuredPartitions = config.intValue("offsets.topic.num.partitions");
-        var observer = new Observer(totals, rebalances, groupId -> partitionOf(groupId, cluster, configuredPartitions));
+        var plugs = new Plugs(new CopyOnWriteArrayList<>(), new ConcurrentHashMap<>());
+        var observer =
+                new Observer(totals, rebalances, plugs, groupId -> partitionOf(groupId, cluster, configuredPartitions));
         var host = new ShardHost<>(
                 TOPIC,
                 () -> new GroupShard(
-                        groupConfig, consumerConfig, metadata::topics, patterns, () -> memberId(ids.get())),
+                        groupConfig, consumerConfig, metadata::topics, patterns, () -> memberId(ids.get()), plugs.protocols()),
                 LoggedRecords::read,
                 partitions,
                 readers,
@@ -120,7 +130,25 @@ public final class GroupCoordinator {
                 host,
                 totals,
                 rebalances,
-                new MemberMemory(totals, clock));
+                new MemberMemory(totals, clock),
+                plugs);
+    }
+
+    /** The further kinds of groups, and the listeners to their effects. */
+    private record Plugs(
+            List<Function<ShardParts, GroupProtocol>> protocols, Map<Class<?>, Consumer<Effect>> listeners) {}
+
+    /** Adds a kind of group to each shard. Precondition: no partition is online yet. */
+    public void addProtocol(Function<ShardParts, GroupProtocol> factory) {
+        plugs.protocols().add(factory);
+    }
+
+    /**
+     * Sets the listener to one class of effects. It is called by the shard's worker when the decision is committed, and
+     * must not block. Precondition: no partition is online yet.
+     */
+    public <E extends Effect> void onEffect(Class<E> kind, Consumer<E> listener) {
+        plugs.listeners().put(kind, effect -> listener.accept(kind.cast(effect)));
     }
 
     /** Member ids look like Java's UUIDs, as in Kafka. */
@@ -129,11 +157,15 @@ public final class GroupCoordinator {
     }
 
     /** Keeps the counts and the history of rebalances, which outlive a shard. */
-    private record Observer(GroupTotals totals, RebalanceLog rebalances, ToIntFunction<String> partitionOf)
+    private record Observer(GroupTotals totals, RebalanceLog rebalances, Plugs plugs, ToIntFunction<String> partitionOf)
             implements ShardHost.Listener<GroupShard> {
         @Override
         public void onEffect(int partition, Effect effect, Moment decided) {
-            rebalances.add((Notice) effect, decided);
+            if (effect instanceof Notice notice) {
+                rebalances.add(notice, decided);
+            } else {
+                plugs.listeners().get(effect.getClass()).accept(effect);
+            }
         }
 
         @Override

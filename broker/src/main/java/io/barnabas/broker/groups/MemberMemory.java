@@ -58,7 +58,7 @@ public final class MemberMemory {
      * A request gets at most half of the free memory, so that small members still find room when a few large ones have
      * taken most of it.
      */
-    private boolean hasRoomFor(long bytes) {
+    public boolean hasRoomFor(long bytes) {
         if (bytes == 0) {
             return true;
         }

@@ -5,15 +5,11 @@ import java.util.List;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.group.offsets.OffsetStore;
-import io.barnabas.broker.coordinator.group.records.ConsumerRecords;
 import io.barnabas.broker.coordinator.group.records.GroupRecords;
-import io.barnabas.broker.coordinator.group.state.ClassicGroup;
 import io.barnabas.broker.coordinator.group.state.CommittedOffset;
-import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupCounts;
-import io.barnabas.broker.coordinator.group.state.GroupState;
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.broker.coordinator.group.state.Notice;
 import io.barnabas.protocol.ErrorCode;
@@ -63,29 +59,19 @@ final class GroupDeletion {
         for (var partition : store.partitionsOf(id)) {
             builder.record(GroupRecords.offsetGone(id, partition.topic(), partition.partition()));
         }
-        recordGone(group, builder);
+        group.tombstones().forEach(builder::record);
         return ErrorCode.NONE;
-    }
-
-    private static void recordGone(Group group, DecisionBuilder builder) {
-        if (group instanceof ConsumerGroup consumer) {
-            var records = new ConsumerRecords(group.id());
-            records.groupGone(consumer, consumer.memberIds());
-            records.all().forEach(builder::record);
-        } else {
-            builder.record(GroupRecords.groupGone(group.id()));
-        }
     }
 
     void deleteOffsets(OffsetDeleteRequest request, Pending pending, DecisionBuilder builder) {
         var group = groups.find(request.groupId());
         var response = new OffsetDeleteResponse();
         builder.reply(pending, response);
-        if (group == null) {
+        if (group == null || !group.keepsOffsets()) {
             response.errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code());
             return;
         }
-        if (group instanceof ClassicGroup classic && !classic.isEmpty() && !classic.usesConsumerProtocol()) {
+        if (!group.allowsOffsetDeletion()) {
             response.errorCode(ErrorCode.NON_EMPTY_GROUP.code());
             return;
         }
@@ -134,8 +120,8 @@ final class GroupDeletion {
                 builder.effect(
                         group.notice(Notice.Kind.OFFSETS_EXPIRED, expired + " offsets are past their retention"));
             }
-            if (nothingLeft && group.isEmpty()) {
-                recordGone(group, builder);
+            if (nothingLeft && group.isEmpty() && group.keepsOffsets()) {
+                group.tombstones().forEach(builder::record);
             }
         }
         builder.allowSplit();
@@ -145,7 +131,7 @@ final class GroupDeletion {
         if (!store.hasOffsets(group.id())) {
             return !store.hasOpenTransactions(group.id());
         }
-        if (!mayExpire(group)) {
+        if (!group.allowsOffsetExpiry()) {
             return false;
         }
         boolean nothingLeft = !store.hasOpenTransactions(group.id());
@@ -164,28 +150,7 @@ final class GroupDeletion {
         return nothingLeft;
     }
 
-    /**
-     * Whether offsets of this group may expire. If the group has members, their subscriptions must be known, because
-     * they show which offsets the group still needs. They are known in consumer groups, and in stable classic groups of
-     * consumers.
-     */
-    private static boolean mayExpire(Group group) {
-        return !(group instanceof ClassicGroup classic)
-                || classic.protocolType() == null
-                || classic.isEmpty()
-                || classic.isIn(GroupState.STABLE)
-                        && classic.usesConsumerProtocol()
-                        && classic.subscribedTopics() != null;
-    }
-
     private boolean isExpired(Group group, CommittedOffset offset, DecisionBuilder builder) {
-        long sinceMs = offset.commitTimestampMs();
-        if (group instanceof ClassicGroup classic
-                && classic.protocolType() != null
-                && classic.isEmpty()
-                && classic.stateSinceEpochMs() != -1) {
-            sinceMs = classic.stateSinceEpochMs();
-        }
-        return offset.isExpired(builder.epochMs(), sinceMs, config.offsetsRetentionMs());
+        return offset.isExpired(builder.epochMs(), group.retentionStartMs(offset), config.offsetsRetentionMs());
     }
 }

@@ -3,6 +3,7 @@ package io.barnabas.broker.coordinator.group;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
@@ -12,41 +13,28 @@ import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.Shard;
-import io.barnabas.broker.coordinator.group.classic.ClassicHeartbeats;
-import io.barnabas.broker.coordinator.group.classic.Joins;
-import io.barnabas.broker.coordinator.group.classic.Rebalance;
-import io.barnabas.broker.coordinator.group.classic.Syncs;
+import io.barnabas.broker.coordinator.group.classic.ClassicProtocol;
 import io.barnabas.broker.coordinator.group.consumer.ConsumerHeartbeats;
-import io.barnabas.broker.coordinator.group.consumer.ConsumerLeaves;
-import io.barnabas.broker.coordinator.group.consumer.ConsumerRebalances;
+import io.barnabas.broker.coordinator.group.consumer.ConsumerProtocol;
 import io.barnabas.broker.coordinator.group.consumer.HeartbeatChecks;
-import io.barnabas.broker.coordinator.group.consumer.MemberUpdate;
-import io.barnabas.broker.coordinator.group.consumer.MixedGroups;
-import io.barnabas.broker.coordinator.group.consumer.Regexes;
-import io.barnabas.broker.coordinator.group.migration.Downgrade;
-import io.barnabas.broker.coordinator.group.migration.Upgrade;
 import io.barnabas.broker.coordinator.group.offsets.OffsetPage;
 import io.barnabas.broker.coordinator.group.offsets.OffsetStore;
 import io.barnabas.broker.coordinator.group.offsets.Offsets;
-import io.barnabas.broker.coordinator.group.records.ConsumerReplay;
 import io.barnabas.broker.coordinator.group.state.Alarm;
 import io.barnabas.broker.coordinator.group.state.Caller;
-import io.barnabas.broker.coordinator.group.state.Cause;
-import io.barnabas.broker.coordinator.group.state.ClassicGroup;
 import io.barnabas.broker.coordinator.group.state.CommittedOffset;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupCounts;
+import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.Groups;
-import io.barnabas.broker.coordinator.group.state.MemberState;
+import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.group.topics.TopicHashes;
 import io.barnabas.broker.coordinator.group.topics.TopicPatterns;
 import io.barnabas.broker.coordinator.group.topics.Topics;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.coordinator.GroupMetadataKey;
-import io.barnabas.protocol.coordinator.GroupMetadataValue;
 import io.barnabas.protocol.coordinator.LegacyOffsetCommitValue;
 import io.barnabas.protocol.coordinator.OffsetCommitKey;
 import io.barnabas.protocol.coordinator.OffsetCommitValue;
@@ -67,8 +55,8 @@ import io.barnabas.protocol.message.SyncGroupRequest;
 import io.barnabas.protocol.record.RecordBatch;
 
 /**
- * The groups and offsets of one partition of {@code __consumer_offsets}. Implements the classic group protocol and the
- * consumer group protocol (KIP-848) as Apache Kafka does.
+ * The groups and offsets of one partition of {@code __consumer_offsets}. Each kind of group has a {@link
+ * GroupProtocol}; the shard passes on records, timers and requests, and keeps the offsets.
  *
  * <p>The shard handles each event at once, and changes its state immediately. If a request must wait (for other
  * members, for the leader's assignment), the shard keeps it as a {@link Pending} and answers it in a later decision.
@@ -88,22 +76,16 @@ public final class GroupShard implements Shard {
     private final Deadlines.Deadline<Alarm> retentionTimer = deadlines.timer("retention", new Alarm.RetentionCheck());
     private final Groups groups = new Groups(deadlines, counts);
     private final OffsetStore store = new OffsetStore(counts);
-    private final ConsumerRebalances consumerRebalances = new ConsumerRebalances(groups, counts);
-    private final Rebalance rebalance;
-    private final Joins joins;
-    private final Syncs syncs;
-    private final ClassicHeartbeats presence;
     private final Offsets offsets;
     private final GroupDeletion removals;
     private final Descriptions descriptions;
-    private final ConsumerReplay consumerReplay = new ConsumerReplay(groups);
-    private final ConsumerHeartbeats consumerHeartbeats;
-    private final ConsumerGroupConfig consumerConfig;
-    private final Regexes regexes;
-    private final ConsumerLeaves departures;
-    private final MixedGroups mixed;
+    private final ClassicProtocol classic;
+    private final ConsumerProtocol consumer;
+    private final List<GroupProtocol> protocols = new ArrayList<>();
 
     /**
+     * Creates a shard with classic and consumer groups.
+     *
      * @param topics the newest state of the cluster's topics
      * @param uuids random UUIDs in their usual text form, for member ids
      */
@@ -113,47 +95,49 @@ public final class GroupShard implements Shard {
             Supplier<Topics> topics,
             TopicPatterns patterns,
             Supplier<String> uuids) {
+        this(config, consumerConfig, topics, patterns, uuids, List.of());
+    }
+
+    /** @param further creates the protocols of further kinds of groups */
+    public GroupShard(
+            GroupConfig config,
+            ConsumerGroupConfig consumerConfig,
+            Supplier<Topics> topics,
+            TopicPatterns patterns,
+            Supplier<String> uuids,
+            List<Function<ShardParts, GroupProtocol>> further) {
         this.config = config;
-        this.consumerConfig = consumerConfig;
-        this.rebalance = new Rebalance(config, deadlines, counts);
-        this.joins = new Joins(config, groups, rebalance, uuids, this::write);
-        this.syncs = new Syncs(config, groups, rebalance, deadlines);
-        this.presence = new ClassicHeartbeats(groups, rebalance);
         this.offsets = new Offsets(config, groups, store);
         this.removals = new GroupDeletion(config, groups, store, counts);
         this.descriptions = new Descriptions(groups, consumerConfig, topics);
-        var hashes = new TopicHashes();
-        this.regexes = new Regexes(
-                consumerConfig, groups, topics, patterns, hashes, deadlines, consumerRebalances, this::write);
-        var rules = new MemberUpdate.Rules(consumerConfig, hashes, regexes, config.maxRecordBytes());
-        var downgrade = new Downgrade(config, consumerConfig, groups, rebalance, topics, this::write);
-        this.departures = new ConsumerLeaves(groups, topics, hashes, downgrade, consumerRebalances, this::write);
-        this.consumerHeartbeats = new ConsumerHeartbeats(
-                consumerConfig,
-                groups,
-                deadlines,
-                topics,
-                rules,
-                new Upgrade(consumerConfig, deadlines, hashes),
-                departures,
-                consumerRebalances,
-                uuids,
-                this::write);
-        this.mixed = new MixedGroups(rules, topics, groups, downgrade, consumerRebalances, uuids, this::write);
+        var parts = new ShardParts(config, groups, deadlines, counts, topics, new TopicHashes(), uuids, this::write);
+        this.classic = new ClassicProtocol(parts);
+        this.consumer = new ConsumerProtocol(parts, consumerConfig, patterns, classic.rebalance());
+        protocols.add(classic);
+        protocols.add(consumer);
+        further.forEach(factory -> protocols.add(factory.apply(parts)));
+    }
+
+    /** The entry to one of the further kinds of groups. */
+    public <P extends GroupProtocol> P protocol(Class<P> kind) {
+        for (var protocol : protocols) {
+            if (kind.isInstance(protocol)) {
+                return kind.cast(protocol);
+            }
+        }
+        throw new IllegalArgumentException("The shard has no " + kind.getSimpleName());
     }
 
     @Override
     public void replay(CoordinatorRecord record, long producerId) {
         if (record.key() instanceof OffsetCommitKey key) {
             replay(key, record, producerId);
-        } else if (record.key() instanceof GroupMetadataKey key) {
-            if (record.isTombstone()) {
-                groups.remove(key.group());
-            } else {
-                groups.restore(key.group(), (GroupMetadataValue) record.value());
+            return;
+        }
+        for (var protocol : protocols) {
+            if (protocol.replay(record)) {
+                return;
             }
-        } else {
-            consumerReplay.replay(record);
         }
     }
 
@@ -189,39 +173,15 @@ public final class GroupShard implements Shard {
     @Override
     public Decision loaded(Moment now) {
         var builder = new DecisionBuilder(now);
+        groups.takeTombstonesOfDisplaced().forEach(builder::record);
+        if (builder.hasRecords()) {
+            builder.allowSplit();
+        }
         for (var group : groups.all()) {
-            if (group instanceof ClassicGroup classic) {
-                loaded(classic, builder);
-            } else if (group instanceof ConsumerGroup consumer) {
-                loaded(consumer, builder);
-            }
+            protocols.forEach(protocol -> protocol.loaded(group, builder));
         }
         scheduleRetention(builder);
         return builder.decision();
-    }
-
-    private void loaded(ClassicGroup group, DecisionBuilder builder) {
-        for (var member : group.members()) {
-            group.startSession(member, builder);
-        }
-        if (group.size() > config.maxSize()) {
-            rebalance.begin(
-                    group,
-                    Cause.TOO_MANY_MEMBERS,
-                    "the group has " + group.size() + " members, more than group.max.size allows",
-                    builder);
-        }
-    }
-
-    private void loaded(ConsumerGroup group, DecisionBuilder builder) {
-        var pace = consumerConfig.pace().apply(group.id());
-        for (var member : group.members()) {
-            group.timers(member.id()).startSession(pace.sessionTimeoutMs(), builder);
-            if (member.progress().state() == MemberState.UNREVOKED_PARTITIONS) {
-                group.timers(member.id()).startRevocation(member.profile().rebalanceTimeoutMs(), builder);
-            }
-        }
-        consumerRebalances.loaded(group, builder);
     }
 
     private void scheduleRetention(DecisionBuilder builder) {
@@ -242,22 +202,13 @@ public final class GroupShard implements Shard {
     }
 
     private void handle(Alarm alarm, DecisionBuilder builder) {
-        if (alarm instanceof Alarm.SessionOver over) {
-            rebalance.sessionOver(over.group(), over.memberId(), builder);
-        } else if (alarm instanceof Alarm.JoinOver over) {
-            rebalance.completeJoin(over.group(), builder);
-        } else if (alarm instanceof Alarm.SyncOver over) {
-            rebalance.syncOver(over.group(), builder);
-        } else if (alarm instanceof Alarm.MemberOverdue overdue) {
-            departures.overdue(overdue, builder);
-            consumerRebalances.settle(overdue.groupId(), builder);
-        } else if (alarm instanceof Alarm.RegexesDue due) {
-            regexes.refresh(due, builder);
-        } else {
+        if (alarm instanceof Alarm.RetentionCheck) {
             int before = builder.records().size();
             removals.expire(builder);
             applyFrom(before, builder);
             scheduleRetention(builder);
+        } else {
+            protocols.forEach(protocol -> protocol.onAlarm(alarm, builder));
         }
     }
 
@@ -306,8 +257,7 @@ public final class GroupShard implements Shard {
     /** Handles a ConsumerGroupHeartbeat. Precondition: the request passed {@link #check}. */
     public Decision heartbeat(Moment now, Caller caller, ConsumerGroupHeartbeatRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
-        consumerHeartbeats.heartbeat(caller, request, pending, builder);
-        consumerRebalances.settle(request.groupId(), builder);
+        consumer.heartbeat(caller, request, pending, builder);
         return builder.decision();
     }
 
@@ -322,10 +272,9 @@ public final class GroupShard implements Shard {
             request.rebalanceTimeoutMs(request.sessionTimeoutMs());
         }
         if (groups.find(request.groupId()) instanceof ConsumerGroup group && !group.isEmpty()) {
-            mixed.join(group, caller, request, pending, builder);
-            consumerRebalances.settle(request.groupId(), builder);
+            consumer.join(group, caller, request, pending, builder);
         } else {
-            joins.join(caller, request, pending, builder);
+            classic.join(caller, request, pending, builder);
         }
         return builder.decision();
     }
@@ -334,9 +283,9 @@ public final class GroupShard implements Shard {
     public Decision sync(Moment now, SyncGroupRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
         if (groups.find(request.groupId()) instanceof ConsumerGroup group) {
-            mixed.sync(group, request, pending, builder);
+            consumer.sync(group, request, pending, builder);
         } else {
-            syncs.sync(request, pending, builder);
+            classic.sync(request, pending, builder);
         }
         return builder.decision();
     }
@@ -344,9 +293,9 @@ public final class GroupShard implements Shard {
     public Decision heartbeat(Moment now, HeartbeatRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
         if (groups.find(request.groupId()) instanceof ConsumerGroup group) {
-            mixed.heartbeat(group, request, pending, builder);
+            consumer.heartbeat(group, request, pending, builder);
         } else {
-            presence.heartbeat(request, pending, builder);
+            classic.heartbeat(request, pending, builder);
         }
         return builder.decision();
     }
@@ -355,10 +304,9 @@ public final class GroupShard implements Shard {
     public Decision leave(Moment now, LeaveGroupRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
         if (groups.find(request.groupId()) instanceof ConsumerGroup group) {
-            departures.leave(group, request, pending, builder);
-            consumerRebalances.settle(request.groupId(), builder);
+            consumer.leave(group, request, pending, builder);
         } else {
-            presence.leave(request, pending, builder);
+            classic.leave(request, pending, builder);
         }
         return builder.decision();
     }
@@ -404,7 +352,9 @@ public final class GroupShard implements Shard {
     public Decision topicDeleted(Moment now, String topic, Uuid topicId) {
         var builder = new DecisionBuilder(now);
         removals.topicDeleted(topic, topicId, builder);
-        return applied(builder);
+        applyFrom(0, builder);
+        protocols.forEach(protocol -> protocol.topicDeleted(topicId, builder));
+        return builder.decision();
     }
 
     /**

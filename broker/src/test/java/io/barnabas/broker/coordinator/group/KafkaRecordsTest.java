@@ -1,5 +1,11 @@
 package io.barnabas.broker.coordinator.group;
 
+import static io.barnabas.broker.coordinator.group.ShardDriver.GROUP;
+import static io.barnabas.broker.coordinator.group.ShardDriver.commitRequest;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,18 +22,10 @@ import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
-import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataKey;
-import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataValue;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static io.barnabas.broker.coordinator.group.ShardDriver.GROUP;
-import static io.barnabas.broker.coordinator.group.ShardDriver.commitRequest;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 /** Checks that Kafka can read our records, and that we can read Kafka's. */
 class KafkaRecordsTest {
@@ -152,11 +150,7 @@ class KafkaRecordsTest {
     }
 
     @Test
-    void recordsOfOtherKindsOfGroupsAreSkipped() {
-        var record = CoordinatorRecord.record(
-                new ShareGroupMetadataKey().setGroupId(GROUP),
-                new ApiMessageAndVersion(new ShareGroupMetadataValue().setEpoch(1), (short) 0));
-        assertNull(LoggedRecords.read(
-                ByteBuffer.wrap(kafka.serializeKey(record)), ByteBuffer.wrap(kafka.serializeValue(record))));
+    void recordsOfUnknownTypesAreSkipped() {
+        assertNull(LoggedRecords.read(ByteBuffer.wrap(new byte[] {0, 99, 1}), ByteBuffer.wrap(new byte[] {0, 0})));
     }
 }

@@ -4,12 +4,10 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Pending;
-import io.barnabas.broker.coordinator.group.records.ConsumerRecords;
 import io.barnabas.broker.coordinator.group.records.GroupRecords;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.Cause;
 import io.barnabas.broker.coordinator.group.state.ClassicGroup;
-import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.broker.coordinator.group.state.Member;
@@ -40,18 +38,21 @@ public final class Joins {
         this.writer = writer;
     }
 
-    /** Precondition: the group is classic, empty, or does not exist yet. */
+    /** An empty consumer or streams group becomes a classic group, and keeps its offsets. */
     public void join(Caller caller, JoinGroupRequest request, Pending pending, DecisionBuilder builder) {
         boolean unknownMember = request.memberId().equals(UNKNOWN_MEMBER);
         var group = groups.classic(request.groupId());
+        var former = groups.find(request.groupId());
+        if (group == null && former != null && !(former.isEmpty() && former.keepsOffsets())) {
+            refuse(pending, UNKNOWN_MEMBER, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, builder);
+            return;
+        }
         if (group == null && !unknownMember) {
             refuse(pending, request.memberId(), ErrorCode.UNKNOWN_MEMBER_ID, builder);
             return;
         }
-        if (groups.find(request.groupId()) instanceof ConsumerGroup former) {
-            var records = new ConsumerRecords(former.id());
-            records.groupGone(former, former.memberIds());
-            writer.write(records.all(), builder);
+        if (group == null && former != null) {
+            writer.write(former.tombstones(), builder);
         }
         int before = builder.records().size();
         boolean created = group == null;

@@ -149,6 +149,10 @@ public final class ConsumerHeartbeats {
             group = consumers;
         } else if (!joins) {
             return noSuchGroup(request);
+        } else if (found != null && !(found instanceof ClassicGroup)) {
+            return new Refusal(
+                    ErrorCode.GROUP_ID_NOT_FOUND,
+                    "Group '" + found.id() + "' is a " + found.type() + " group, not a consumer group.");
         } else if (found instanceof ClassicGroup classic && !classic.isEmpty()) {
             var refused = upgrade.refusal(classic);
             if (refused != null) {

@@ -3,18 +3,17 @@ package io.barnabas.broker.coordinator.group.offsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.group.records.GroupRecords;
 import io.barnabas.broker.coordinator.group.state.Caller;
-import io.barnabas.broker.coordinator.group.state.ClassicGroup;
+import io.barnabas.broker.coordinator.group.state.Commit;
 import io.barnabas.broker.coordinator.group.state.CommittedOffset;
-import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
-import io.barnabas.broker.coordinator.group.state.GroupState;
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -39,6 +38,7 @@ public final class Offsets {
     private final GroupConfig config;
     private final Groups groups;
     private final OffsetStore store;
+    private final Predicate<String> fits = metadata -> !isTooLong(metadata);
 
     public Offsets(GroupConfig config, Groups groups, OffsetStore store) {
         this.config = config;
@@ -52,15 +52,16 @@ public final class Offsets {
      */
     public void commit(Caller caller, OffsetCommitRequest request, Pending pending, DecisionBuilder builder) {
         var group = groups.find(request.groupId());
-        var error = group == null ? checkMissing(caller, request) : check(caller, group, request);
+        var error = group == null
+                ? checkMissing(caller, request)
+                : group.checkCommit(
+                        new Commit(request, caller.apiVersion() >= FIRST_VERSION_WITH_EPOCHS, false, fits));
         if (error != ErrorCode.NONE) {
             builder.reply(pending, refused(request, error));
             return;
         }
-        if (group instanceof ClassicGroup classic
-                && (classic.isIn(GroupState.STABLE) || classic.isIn(GroupState.PREPARING_REBALANCE))) {
-            // A member that commits is alive.
-            classic.startSession(classic.members().get(request.memberId()), builder);
+        if (group != null) {
+            group.committed(request.memberId(), builder);
         }
         record(request, pending, builder);
     }
@@ -138,58 +139,17 @@ public final class Offsets {
                 : ErrorCode.ILLEGAL_GENERATION;
     }
 
-    private ErrorCode check(Caller caller, Group group, OffsetCommitRequest request) {
-        return group instanceof ConsumerGroup consumer
-                ? MemberChecks.commit(
-                        caller.apiVersion() >= FIRST_VERSION_WITH_EPOCHS,
-                        consumer,
-                        request,
-                        metadata -> !isTooLong(metadata))
-                : check((ClassicGroup) group, request);
-    }
-
-    /**
-     * The member is checked only if the request names one, because older producers do not send it. The state of a
-     * classic group does not matter.
-     */
+    /** The member is checked only if the request names one, because older producers do not send it. */
     private ErrorCode checkInTransaction(Group group, OffsetCommitRequest request) {
         int generation = request.generationIdOrMemberEpoch();
         if (group == null) {
             return generation <= NO_GENERATION ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND;
         }
         boolean namesNoMember = request.memberId().isEmpty() && request.groupInstanceId() == null;
-        if (generation <= NO_GENERATION && (namesNoMember || group.isEmpty())) {
+        if (group.keepsOffsets() && generation <= NO_GENERATION && (namesNoMember || group.isEmpty())) {
             return ErrorCode.NONE;
         }
-        if (group instanceof ConsumerGroup consumer) {
-            return MemberChecks.commit(true, consumer, request, metadata -> !isTooLong(metadata));
-        }
-        var classic = (ClassicGroup) group;
-        var error = classic.members().check(request.memberId(), request.groupInstanceId());
-        if (error != ErrorCode.NONE) {
-            return error;
-        }
-        return generation == classic.generation() ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
-    }
-
-    private static ErrorCode check(ClassicGroup group, OffsetCommitRequest request) {
-        int generation = request.generationIdOrMemberEpoch();
-        if (generation <= NO_GENERATION && group.isIn(GroupState.EMPTY)) {
-            return ErrorCode.NONE;
-        }
-        if (generation <= NO_GENERATION && request.memberId().isEmpty() && request.groupInstanceId() == null) {
-            return ErrorCode.UNKNOWN_MEMBER_ID;
-        }
-        var error = group.members().check(request.memberId(), request.groupInstanceId());
-        if (error != ErrorCode.NONE) {
-            return error;
-        }
-        if (generation != group.generation()) {
-            return ErrorCode.ILLEGAL_GENERATION;
-        }
-        // The member knows the new generation but has no assignment in it yet, so it has nothing to commit. It must
-        // first complete the rebalance.
-        return group.isIn(GroupState.COMPLETING_REBALANCE) ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
+        return group.checkCommit(new Commit(request, true, true, fits));
     }
 
     /** A response with the same error for all partitions of a request. */
@@ -214,10 +174,8 @@ public final class Offsets {
      */
     public OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
         var group = groups.find(request.groupId());
-        boolean known = group != null;
-        var error = group instanceof ConsumerGroup consumer
-                ? MemberChecks.fetch(consumer, request.memberId(), request.memberEpoch())
-                : ErrorCode.NONE;
+        boolean known = group != null && group.keepsOffsets();
+        var error = known ? group.checkFetch(request.memberId(), request.memberEpoch()) : ErrorCode.NONE;
         if (error != ErrorCode.NONE) {
             return new OffsetFetchResponseGroup().groupId(request.groupId()).errorCode(error.code());
         }

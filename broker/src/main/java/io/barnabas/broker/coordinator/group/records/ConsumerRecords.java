@@ -8,6 +8,7 @@ import java.util.Set;
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.ConsumerMember;
+import io.barnabas.broker.coordinator.group.state.ConsumerTombstones;
 import io.barnabas.broker.coordinator.group.state.MemberProfile;
 import io.barnabas.broker.coordinator.group.state.MemberProgress;
 import io.barnabas.broker.coordinator.group.state.ResolvedRegex;
@@ -141,12 +142,6 @@ public final class ConsumerRecords {
 
     /** @param memberIds all members that have records */
     public void groupGone(ConsumerGroup group, Iterable<String> memberIds) {
-        memberIds.forEach(memberId -> add(CoordinatorRecord.tombstone(progressKey(memberId))));
-        memberIds.forEach(memberId -> add(CoordinatorRecord.tombstone(targetKey(memberId))));
-        add(CoordinatorRecord.tombstone(targetEpochKey()));
-        memberIds.forEach(memberId -> add(CoordinatorRecord.tombstone(profileKey(memberId))));
-        group.subscribedTopics().resolved().keySet().forEach(this::regexGone);
-        partitionMetadataGone();
-        add(CoordinatorRecord.tombstone(groupKey()));
+        ConsumerTombstones.of(group, memberIds).forEach(this::add);
     }
 }

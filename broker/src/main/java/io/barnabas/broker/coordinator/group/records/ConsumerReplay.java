@@ -37,20 +37,18 @@ public final class ConsumerReplay {
         this.groups = groups;
     }
 
-    /** @throws IllegalArgumentException if the record is of another kind */
-    public void replay(CoordinatorRecord record) {
-        var group = groups.find(groupId(record)) instanceof ConsumerGroup known ? known : null;
-        if (group == null && record.isTombstone()) {
-            return;
+    /** Returns false if the record is of another kind. */
+    public boolean replay(CoordinatorRecord record) {
+        String id = groupId(record);
+        if (id == null) {
+            return false;
         }
-        if (group == null) {
-            group = groups.consumerOrNew(groupId(record));
-        }
-        if (record.isTombstone()) {
+        if (!record.isTombstone()) {
+            replay(groups.consumerOrNew(id), record);
+        } else if (groups.find(id) instanceof ConsumerGroup group) {
             replayTombstone(group, record);
-        } else {
-            replay(group, record);
         }
+        return true;
     }
 
     private static String groupId(CoordinatorRecord record) {
@@ -70,7 +68,7 @@ public final class ConsumerReplay {
         } else if (key instanceof ConsumerGroupPartitionMetadataKey partitions) {
             return partitions.groupId();
         }
-        throw new IllegalArgumentException("Not a record of a group: " + record);
+        return null;
     }
 
     private static void replay(ConsumerGroup group, CoordinatorRecord record) {

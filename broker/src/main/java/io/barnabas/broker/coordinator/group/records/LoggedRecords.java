@@ -26,6 +26,30 @@ import io.barnabas.protocol.coordinator.LegacyOffsetCommitKey;
 import io.barnabas.protocol.coordinator.LegacyOffsetCommitValue;
 import io.barnabas.protocol.coordinator.OffsetCommitKey;
 import io.barnabas.protocol.coordinator.OffsetCommitValue;
+import io.barnabas.protocol.coordinator.ShareGroupCurrentMemberAssignmentKey;
+import io.barnabas.protocol.coordinator.ShareGroupCurrentMemberAssignmentValue;
+import io.barnabas.protocol.coordinator.ShareGroupMemberMetadataKey;
+import io.barnabas.protocol.coordinator.ShareGroupMemberMetadataValue;
+import io.barnabas.protocol.coordinator.ShareGroupMetadataKey;
+import io.barnabas.protocol.coordinator.ShareGroupMetadataValue;
+import io.barnabas.protocol.coordinator.ShareGroupStatePartitionMetadataKey;
+import io.barnabas.protocol.coordinator.ShareGroupStatePartitionMetadataValue;
+import io.barnabas.protocol.coordinator.ShareGroupTargetAssignmentMemberKey;
+import io.barnabas.protocol.coordinator.ShareGroupTargetAssignmentMemberValue;
+import io.barnabas.protocol.coordinator.ShareGroupTargetAssignmentMetadataKey;
+import io.barnabas.protocol.coordinator.ShareGroupTargetAssignmentMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentKey;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue;
+import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataKey;
+import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupMetadataKey;
+import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMemberKey;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMemberValue;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMetadataKey;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupTopologyKey;
+import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.WireReader;
@@ -103,6 +127,78 @@ public final class LoggedRecords {
                 ConsumerGroupRegularExpressionValue::read,
                 ConsumerGroupRegularExpressionValue.LOWEST_VERSION,
                 ConsumerGroupRegularExpressionValue.HIGHEST_VERSION);
+        add(
+                ShareGroupMemberMetadataKey.API_KEY,
+                ShareGroupMemberMetadataKey::read,
+                ShareGroupMemberMetadataValue::read,
+                ShareGroupMemberMetadataValue.LOWEST_VERSION,
+                ShareGroupMemberMetadataValue.HIGHEST_VERSION);
+        add(
+                ShareGroupMetadataKey.API_KEY,
+                ShareGroupMetadataKey::read,
+                ShareGroupMetadataValue::read,
+                ShareGroupMetadataValue.LOWEST_VERSION,
+                ShareGroupMetadataValue.HIGHEST_VERSION);
+        add(
+                ShareGroupTargetAssignmentMetadataKey.API_KEY,
+                ShareGroupTargetAssignmentMetadataKey::read,
+                ShareGroupTargetAssignmentMetadataValue::read,
+                ShareGroupTargetAssignmentMetadataValue.LOWEST_VERSION,
+                ShareGroupTargetAssignmentMetadataValue.HIGHEST_VERSION);
+        add(
+                ShareGroupTargetAssignmentMemberKey.API_KEY,
+                ShareGroupTargetAssignmentMemberKey::read,
+                ShareGroupTargetAssignmentMemberValue::read,
+                ShareGroupTargetAssignmentMemberValue.LOWEST_VERSION,
+                ShareGroupTargetAssignmentMemberValue.HIGHEST_VERSION);
+        add(
+                ShareGroupCurrentMemberAssignmentKey.API_KEY,
+                ShareGroupCurrentMemberAssignmentKey::read,
+                ShareGroupCurrentMemberAssignmentValue::read,
+                ShareGroupCurrentMemberAssignmentValue.LOWEST_VERSION,
+                ShareGroupCurrentMemberAssignmentValue.HIGHEST_VERSION);
+        add(
+                ShareGroupStatePartitionMetadataKey.API_KEY,
+                ShareGroupStatePartitionMetadataKey::read,
+                ShareGroupStatePartitionMetadataValue::read,
+                ShareGroupStatePartitionMetadataValue.LOWEST_VERSION,
+                ShareGroupStatePartitionMetadataValue.HIGHEST_VERSION);
+        add(
+                StreamsGroupMetadataKey.API_KEY,
+                StreamsGroupMetadataKey::read,
+                StreamsGroupMetadataValue::read,
+                StreamsGroupMetadataValue.LOWEST_VERSION,
+                StreamsGroupMetadataValue.HIGHEST_VERSION);
+        add(
+                StreamsGroupMemberMetadataKey.API_KEY,
+                StreamsGroupMemberMetadataKey::read,
+                StreamsGroupMemberMetadataValue::read,
+                StreamsGroupMemberMetadataValue.LOWEST_VERSION,
+                StreamsGroupMemberMetadataValue.HIGHEST_VERSION);
+        add(
+                StreamsGroupTargetAssignmentMetadataKey.API_KEY,
+                StreamsGroupTargetAssignmentMetadataKey::read,
+                StreamsGroupTargetAssignmentMetadataValue::read,
+                StreamsGroupTargetAssignmentMetadataValue.LOWEST_VERSION,
+                StreamsGroupTargetAssignmentMetadataValue.HIGHEST_VERSION);
+        add(
+                StreamsGroupTargetAssignmentMemberKey.API_KEY,
+                StreamsGroupTargetAssignmentMemberKey::read,
+                StreamsGroupTargetAssignmentMemberValue::read,
+                StreamsGroupTargetAssignmentMemberValue.LOWEST_VERSION,
+                StreamsGroupTargetAssignmentMemberValue.HIGHEST_VERSION);
+        add(
+                StreamsGroupCurrentMemberAssignmentKey.API_KEY,
+                StreamsGroupCurrentMemberAssignmentKey::read,
+                StreamsGroupCurrentMemberAssignmentValue::read,
+                StreamsGroupCurrentMemberAssignmentValue.LOWEST_VERSION,
+                StreamsGroupCurrentMemberAssignmentValue.HIGHEST_VERSION);
+        add(
+                StreamsGroupTopologyKey.API_KEY,
+                StreamsGroupTopologyKey::read,
+                StreamsGroupTopologyValue::read,
+                StreamsGroupTopologyValue.LOWEST_VERSION,
+                StreamsGroupTopologyValue.HIGHEST_VERSION);
     }
 
     private LoggedRecords() {}
@@ -126,7 +222,7 @@ public final class LoggedRecords {
      * Reads one record of the log.
      *
      * @param value null for a tombstone
-     * @return null if this release does not know the record's type: the record belongs to another kind of group
+     * @return null if this release does not know the record's type
      * @throws MalformedMessageException if the bytes do not match their type
      */
     public static CoordinatorRecord read(ByteBuffer key, ByteBuffer value) {

@@ -2,8 +2,8 @@ package io.barnabas.broker.coordinator.group.state;
 
 import java.util.function.Predicate;
 
-/** The purpose of a timer in a shard. */
-public sealed interface Alarm {
+/** The purpose of a timer in a shard. A protocol may have further alarms in its own package. */
+public interface Alarm {
     /**
      * A member sent no heartbeat within its session timeout, or a client that was given a member id did not join in
      * that time.
@@ -16,7 +16,7 @@ public sealed interface Alarm {
     /** The time in which members must send a SyncGroup is over. */
     record SyncOver(ClassicGroup group) implements Alarm {}
 
-    /** A member of a consumer group is late. */
+    /** A member of a consumer, share or streams group is late. */
     record MemberOverdue(String groupId, String memberId, What what) implements Alarm {
         /** What the member did not do in time. */
         public enum What {

@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
+import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.Deadlines.Deadline;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.coordinator.GroupMetadataKey;
 import io.barnabas.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
 import io.barnabas.protocol.message.JoinGroupResponse;
 import io.barnabas.protocol.message.SyncGroupResponse;
@@ -380,5 +382,46 @@ public final class ClassicGroup implements Group {
         deadlines.cancel(syncTimer);
         members.forEach(member -> deadlines.cancel(member.session()));
         pendingMembers.values().forEach(deadlines::cancel);
+    }
+
+    @Override
+    public List<CoordinatorRecord> tombstones() {
+        return List.of(CoordinatorRecord.tombstone(new GroupMetadataKey().group(id)));
+    }
+
+    @Override
+    public ErrorCode checkCommit(Commit commit) {
+        return MemberChecks.commit(this, commit);
+    }
+
+    /** A member that commits is alive. */
+    @Override
+    public void committed(String memberId, DecisionBuilder builder) {
+        if (isIn(GroupState.STABLE) || isIn(GroupState.PREPARING_REBALANCE)) {
+            startSession(members.get(memberId), builder);
+        }
+    }
+
+    @Override
+    public boolean allowsOffsetDeletion() {
+        return isEmpty() || usesConsumerProtocol();
+    }
+
+    /**
+     * If the group has members, their subscriptions must be known, because they show which offsets the group still
+     * needs. They are known in stable groups of consumers.
+     */
+    @Override
+    public boolean allowsOffsetExpiry() {
+        return protocolType == null
+                || isEmpty()
+                || isIn(GroupState.STABLE) && usesConsumerProtocol() && subscribedTopics != null;
+    }
+
+    @Override
+    public long retentionStartMs(CommittedOffset offset) {
+        return protocolType != null && isEmpty() && stateSinceEpochMs != -1
+                ? stateSinceEpochMs
+                : offset.commitTimestampMs();
     }
 }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.coordinator.ConsumerGroupMetadataValue;
 import io.barnabas.protocol.coordinator.ConsumerGroupTargetAssignmentMetadataValue;
@@ -421,5 +423,20 @@ public final class ConsumerGroup implements Group {
     @Override
     public void cancelTimers() {
         timers.values().forEach(MemberTimers::cancel);
+    }
+
+    @Override
+    public List<CoordinatorRecord> tombstones() {
+        return ConsumerTombstones.of(this, memberIds());
+    }
+
+    @Override
+    public ErrorCode checkCommit(Commit commit) {
+        return MemberChecks.commit(this, commit);
+    }
+
+    @Override
+    public ErrorCode checkFetch(String memberId, int memberEpoch) {
+        return MemberChecks.fetch(this, memberId, memberEpoch);
     }
 }

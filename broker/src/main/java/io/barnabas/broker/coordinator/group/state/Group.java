@@ -1,7 +1,13 @@
 package io.barnabas.broker.coordinator.group.state;
 
-/** A group of either protocol. */
-public sealed interface Group permits ClassicGroup, ConsumerGroup {
+import java.util.List;
+
+import io.barnabas.broker.coordinator.CoordinatorRecord;
+import io.barnabas.broker.coordinator.DecisionBuilder;
+import io.barnabas.protocol.ErrorCode;
+
+/** A group of any protocol, with the rules that its protocol has for offsets, expiry and deletion. */
+public interface Group {
     String id();
 
     /** The group's type, as ListGroups names it. */
@@ -13,7 +19,7 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
     /** The group's state, as responses spell it. */
     String stateText();
 
-    /** The generation of a classic group, or the epoch of a consumer group. */
+    /** The generation of a classic group, or the epoch of any other group. */
     int generation();
 
     /** How many members it has. */
@@ -40,4 +46,45 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup {
 
     /** Called when the group is removed. */
     void cancelTimers();
+
+    /** The records that delete the group, without its offsets. */
+    List<CoordinatorRecord> tombstones();
+
+    /**
+     * Whether the group has committed offsets. If not, requests about offsets treat it as not found, and the group
+     * never expires.
+     */
+    default boolean keepsOffsets() {
+        return true;
+    }
+
+    /** Returns why offsets may not be committed, or NONE. */
+    ErrorCode checkCommit(Commit commit);
+
+    /** Called when an OffsetCommit outside of a transaction has passed {@link #checkCommit}. */
+    default void committed(String memberId, DecisionBuilder builder) {}
+
+    /**
+     * Returns why offsets may not be fetched, or NONE.
+     *
+     * @param memberId null for a caller that is not a member
+     */
+    default ErrorCode checkFetch(String memberId, int memberEpoch) {
+        return ErrorCode.NONE;
+    }
+
+    /** Whether {@link #isSubscribedTo} is good enough to decide on an OffsetDelete. */
+    default boolean allowsOffsetDeletion() {
+        return true;
+    }
+
+    /** Whether offsets of topics without subscribers may expire now. */
+    default boolean allowsOffsetExpiry() {
+        return true;
+    }
+
+    /** The wall-clock time from which the retention of an offset counts. */
+    default long retentionStartMs(CommittedOffset offset) {
+        return offset.commitTimestampMs();
+    }
 }

@@ -22,6 +22,13 @@ public final class GroupCounts {
         CONSUMER_ASSIGNING,
         CONSUMER_RECONCILING,
         CONSUMER_STABLE,
+        SHARE_EMPTY,
+        SHARE_STABLE,
+        STREAMS_EMPTY,
+        STREAMS_NOT_READY,
+        STREAMS_ASSIGNING,
+        STREAMS_RECONCILING,
+        STREAMS_STABLE,
         /** The approximate heap size of all members, with their subscriptions and assignments. */
         MEMBER_BYTES,
         /** The current number of committed offsets. */
@@ -37,7 +44,11 @@ public final class GroupCounts {
         /** Classic groups that became stable. */
         CLASSIC_REBALANCES,
         /** New epochs of consumer groups, except when members left. Kafka counts the same. */
-        CONSUMER_REBALANCES;
+        CONSUMER_REBALANCES,
+        /** The same for share groups. */
+        SHARE_REBALANCES,
+        /** The same for streams groups. */
+        STREAMS_REBALANCES;
 
         /** Whether this count only grows. Such a count is kept when the shard moves to another broker. */
         public boolean isTotal() {

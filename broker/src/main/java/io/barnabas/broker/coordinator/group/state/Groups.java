@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 
+import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.protocol.coordinator.GroupMetadataValue;
 import io.barnabas.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
@@ -14,6 +15,7 @@ public final class Groups {
     private final TreeMap<String, Group> groups = new TreeMap<>();
     private final Deadlines<Alarm> deadlines;
     private final GroupCounts counts;
+    private final List<Group> displaced = new ArrayList<>();
 
     public Groups(Deadlines<Alarm> deadlines, GroupCounts counts) {
         this.deadlines = deadlines;
@@ -39,9 +41,8 @@ public final class Groups {
     public ConsumerGroup consumerOrNew(String id) {
         var found = consumer(id);
         if (found == null) {
-            remove(id);
             found = new ConsumerGroup(id, deadlines);
-            add(found);
+            put(found);
         }
         return found;
     }
@@ -73,8 +74,8 @@ public final class Groups {
     }
 
     /** Adds a group. It replaces any group with the same id. */
-    public void put(ClassicGroup group) {
-        remove(group.id());
+    public void put(Group group) {
+        displace(group.id());
         add(group);
     }
 
@@ -83,7 +84,9 @@ public final class Groups {
      * committed without joining a group.
      */
     public void createIfMissing(String id, long nowEpochMs) {
-        if (!groups.containsKey(id)) {
+        var known = groups.get(id);
+        if (known == null || !known.keepsOffsets()) {
+            displace(id);
             create(id, nowEpochMs);
         }
     }
@@ -96,9 +99,37 @@ public final class Groups {
         }
     }
 
+    /**
+     * Removes a group because of a record of another protocol. Releases without share and streams groups skipped their
+     * records in an adopted log, and may have given the same id to a new group. The newer group wins.
+     */
+    public void displace(String id) {
+        var group = groups.get(id);
+        if (group != null && !(group instanceof ClassicGroup) && !(group instanceof ConsumerGroup)) {
+            displaced.add(group);
+        }
+        remove(id);
+    }
+
+    /**
+     * Returns the tombstones of the displaced groups, once. Without them, such a group would return when compaction has
+     * removed its successor.
+     */
+    public List<CoordinatorRecord> takeTombstonesOfDisplaced() {
+        var tombstones = new ArrayList<CoordinatorRecord>();
+        for (var former : displaced) {
+            var successor = groups.get(former.id());
+            if (successor == null || !successor.type().equals(former.type())) {
+                tombstones.addAll(former.tombstones());
+            }
+        }
+        displaced.clear();
+        return tombstones;
+    }
+
     /** Replaces a group by the content of a GroupMetadata record. */
     public void restore(String id, GroupMetadataValue value) {
-        remove(id);
+        displace(id);
         var group = create(id, value.currentStateTimestamp());
         group.restore(
                 value.generation(),

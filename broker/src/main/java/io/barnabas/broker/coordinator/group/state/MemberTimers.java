@@ -4,7 +4,7 @@ import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.Deadlines.Deadline;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 
-/** The timers of one member of a consumer group. When one of them expires, the member is removed. */
+/** The timers of one member of a group that is not classic. When one expires, the member is removed. */
 public final class MemberTimers {
     private final Deadlines<Alarm> deadlines;
     private final Deadline<Alarm> session;
@@ -12,7 +12,7 @@ public final class MemberTimers {
     private final Deadline<Alarm> rejoin;
     private final Deadline<Alarm> sync;
 
-    MemberTimers(String groupId, String memberId, Deadlines<Alarm> deadlines) {
+    public MemberTimers(String groupId, String memberId, Deadlines<Alarm> deadlines) {
         this.deadlines = deadlines;
         this.session = timer(groupId, memberId, Alarm.MemberOverdue.What.HEARTBEAT);
         this.revocation = timer(groupId, memberId, Alarm.MemberOverdue.What.REVOCATION);
@@ -58,7 +58,7 @@ public final class MemberTimers {
         deadlines.cancel(sync);
     }
 
-    void cancel() {
+    public void cancel() {
         deadlines.cancel(session);
         deadlines.cancel(revocation);
         deadlines.cancel(rejoin);

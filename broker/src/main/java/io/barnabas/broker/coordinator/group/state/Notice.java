@@ -6,7 +6,7 @@ import io.barnabas.broker.coordinator.Effect;
  * An event of a group that an operator may want to see.
  *
  * @param cause why it happened, for {@link Kind#REBALANCE_BEGUN} and {@link Kind#EMPTIED}; else null
- * @param protocol the group's protocol: classic or consumer
+ * @param protocol the group's protocol: classic, consumer, share or streams
  * @param generation the group's generation or epoch when it happened
  * @param membersBefore how many members the group had when it was last stable or empty
  * @param members how many members the group had when it happened

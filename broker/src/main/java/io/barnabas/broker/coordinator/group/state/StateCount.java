@@ -1,14 +1,14 @@
 package io.barnabas.broker.coordinator.group.state;
 
 /** Includes one group and its members in the shard's counts, as long as the group belongs to the shard. */
-final class StateCount {
+public final class StateCount {
     private GroupCounts.Count count;
     /** Null while the group does not belong to the shard. */
     private GroupCounts counts;
 
     private long memberBytes;
 
-    StateCount(GroupCounts.Count count) {
+    public StateCount(GroupCounts.Count count) {
         this.count = count;
     }
 
@@ -19,14 +19,14 @@ final class StateCount {
     }
 
     /** @param next the approximate heap size of all members */
-    void memberBytes(long next) {
+    public void memberBytes(long next) {
         if (counts != null) {
             counts.add(GroupCounts.Count.MEMBER_BYTES, next - memberBytes);
         }
         memberBytes = next;
     }
 
-    void move(GroupCounts.Count next) {
+    public void move(GroupCounts.Count next) {
         if (counts != null && next != count) {
             counts.add(count, -1);
             counts.add(next, 1);

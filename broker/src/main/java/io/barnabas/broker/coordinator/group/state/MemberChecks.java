@@ -1,25 +1,41 @@
-package io.barnabas.broker.coordinator.group.offsets;
+package io.barnabas.broker.coordinator.group.state;
 
-import java.util.function.Predicate;
-
-import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
-import io.barnabas.broker.coordinator.group.state.ConsumerMember;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.OffsetCommitRequest;
 
-/** Checks whether members of a consumer group may commit and fetch offsets. Stateless. */
+/** Checks whether members of classic and consumer groups may commit and fetch offsets. Stateless. */
 final class MemberChecks {
     private MemberChecks() {}
+
+    /** In a transaction, the state of the group does not matter. */
+    static ErrorCode commit(ClassicGroup group, Commit commit) {
+        var request = commit.request();
+        int generation = request.generationIdOrMemberEpoch();
+        if (generation < 0 && group.isIn(GroupState.EMPTY)) {
+            return ErrorCode.NONE;
+        }
+        if (generation < 0 && request.memberId().isEmpty() && request.groupInstanceId() == null) {
+            return ErrorCode.UNKNOWN_MEMBER_ID;
+        }
+        var error = group.members().check(request.memberId(), request.groupInstanceId());
+        if (error != ErrorCode.NONE) {
+            return error;
+        }
+        if (generation != group.generation()) {
+            return ErrorCode.ILLEGAL_GENERATION;
+        }
+        // The member knows the new generation but has no assignment in it yet, so it has nothing to commit. It must
+        // first complete the rebalance.
+        return !commit.transactional() && group.isIn(GroupState.COMPLETING_REBALANCE)
+                ? ErrorCode.REBALANCE_IN_PROGRESS
+                : ErrorCode.NONE;
+    }
 
     /**
      * A commit with the member's current epoch is valid for all partitions. A commit with an older epoch is valid for
      * the partitions that the member has had since that epoch.
-     *
-     * @param knowsEpochs whether the version of the request has member epochs; members of the consumer protocol need them
-     * @param counts returns whether the partition exists in the metadata; offsets of other partitions are not committed
      */
-    static ErrorCode commit(
-            boolean knowsEpochs, ConsumerGroup group, OffsetCommitRequest request, Predicate<String> counts) {
+    static ErrorCode commit(ConsumerGroup group, Commit commit) {
+        var request = commit.request();
         int epoch = request.generationIdOrMemberEpoch();
         if (epoch < 0 && group.isEmpty()) {
             return ErrorCode.NONE;
@@ -28,7 +44,7 @@ final class MemberChecks {
         if (member == null) {
             return ErrorCode.UNKNOWN_MEMBER_ID;
         }
-        if (!member.profile().speaksClassic() && !knowsEpochs) {
+        if (!member.profile().speaksClassic() && !commit.knowsEpochs()) {
             return ErrorCode.UNSUPPORTED_VERSION;
         }
         if (epoch == member.epoch()) {
@@ -40,7 +56,7 @@ final class MemberChecks {
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var since = member.progress().epochOf(topic.topicId(), partition.partitionIndex());
-                if (counts.test(partition.committedMetadata()) && (since == null || epoch < since)) {
+                if (commit.fits().test(partition.committedMetadata()) && (since == null || epoch < since)) {
                     return stale(member);
                 }
             }
