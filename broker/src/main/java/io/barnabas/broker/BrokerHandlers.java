@@ -38,17 +38,19 @@ final class BrokerHandlers {
             ReplicasPart replicas,
             GroupsPart groups,
             TransactionsPart transactions,
+            SharePart share,
+            AutoTopics autoTopics,
             Authorizer authorizer) {
         var config = context.config();
         var cluster = replicas.cluster();
         var timer = context.environment().timer();
         var clock = context.environment().clock();
         var forwarding = new Forwarding(context.controller(), cluster, timer);
-        var autoTopics = new AutoTopics(forwarding, config, clock);
         var handlers = new ArrayList<Handler<?>>();
         handlers.addAll(replicas.handlers(transactions.verifier()));
         handlers.addAll(groups.handlers(transactions.coordinator(), transactions.verifier(), autoTopics));
         handlers.addAll(transactions.handlers());
+        handlers.addAll(share.handlers());
         handlers.add(new MetadataHandler(cluster, autoTopics, timer));
         handlers.add(
                 new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), cluster));

@@ -14,6 +14,7 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.controlplane.channel.Forwarding;
 import io.barnabas.broker.controlplane.lifecycle.BrokerLifecycle;
 import io.barnabas.broker.controlplane.lifecycle.FullDisks;
 import io.barnabas.broker.controlplane.lifecycle.MissingReplicas;
@@ -66,6 +67,7 @@ public final class BrokerServer implements AutoCloseable {
     private LogStore logs;
     private volatile BrokerLifecycle lifecycle;
     private ReplicasPart replicas;
+    private SharePart share;
     private GroupsPart groups;
     private TransactionsPart transactions;
     private FullDisks fullDisks;
@@ -145,6 +147,8 @@ public final class BrokerServer implements AutoCloseable {
                 () -> ids(logs.offline()),
                 () -> ids(logs.cordoned()));
         replicas = new ReplicasPart(context, identity.clusterId(), logs, parts);
+        var autoTopics = new AutoTopics(new Forwarding(controller, cluster(), timer), config, clock);
+        share = new SharePart(context, replicas, autoTopics);
         groups = new GroupsPart(context, replicas);
         transactions = new TransactionsPart(context, replicas, groups.coordinator());
         fullDisks = new FullDisks(
@@ -155,7 +159,7 @@ public final class BrokerServer implements AutoCloseable {
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
                 readers);
-        handlers = BrokerHandlers.forClients(context, replicas, groups, transactions, authorizer);
+        handlers = BrokerHandlers.forClients(context, replicas, groups, transactions, share, autoTopics, authorizer);
         logs.checkSpace();
         missing = MissingReplicas.among(metadata.image(), config.nodeId(), logs);
         missing.markOffline(logs, partitions());
@@ -183,6 +187,7 @@ public final class BrokerServer implements AutoCloseable {
                 new PartitionReconciler(config.nodeId(), incarnationId, partitions(), nodeConfig)::apply,
                 replicas.throttles(),
                 groups.coordinator()::apply,
+                share::apply,
                 cluster()::apply,
                 lifecycle::apply,
                 new ChangeLogger()::apply,
@@ -220,6 +225,11 @@ public final class BrokerServer implements AutoCloseable {
         return replicas == null ? null : replicas.partitions();
     }
 
+    /** Share state and dead letters. Precondition: {@link #join} was called. */
+    SharePart share() {
+        return share;
+    }
+
     /** The metadata that this broker shows to clients. Precondition: {@link #join} was called. */
     Cluster cluster() {
         return replicas.cluster();
@@ -253,6 +263,7 @@ public final class BrokerServer implements AutoCloseable {
         replicas.registerMetrics();
         groups.registerMetrics();
         transactions.registerMetrics();
+        share.registerMetrics();
         var pages = new WebPageEntrance(
                 new GroupPages(groups.coordinator()),
                 () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));

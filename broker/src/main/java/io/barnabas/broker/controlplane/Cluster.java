@@ -3,7 +3,6 @@ package io.barnabas.broker.controlplane;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -22,9 +21,6 @@ import io.barnabas.protocol.Uuid;
  * image.
  */
 public final class Cluster {
-    private static final Set<String> INTERNAL_TOPICS =
-            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
-
     private final int brokerId;
     private final String clusterId;
     private final Supplier<CompletionStage<Void>> replicas;
@@ -138,7 +134,7 @@ public final class Cluster {
 
     /** Whether the brokers keep their own data in this topic. */
     public boolean isInternal(String topic) {
-        return INTERNAL_TOPICS.contains(topic);
+        return InternalTopic.named(topic) != null;
     }
 
     /**

@@ -535,6 +535,20 @@ public final class Partition {
         }
     }
 
+    /**
+     * Worker only. Moves the log start offset up, for a coordinator that no longer needs the records before it.
+     *
+     * @return whether it has moved
+     */
+    public boolean prune(long offset) throws StorageException {
+        worker.assertOwner();
+        boolean moved = !isOffline() && leadership.local() && log.advanceLogStart(offset);
+        if (moved) {
+            waiters.logStartMoved();
+        }
+        return moved;
+    }
+
     /** Worker only. Deletes old segments because of the topic's retention, see {@link PartitionLog#deleteSegmentsUpTo}. */
     public int deleteSegmentsUpTo(long offset) throws StorageException {
         worker.assertOwner();

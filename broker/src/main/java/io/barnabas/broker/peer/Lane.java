@@ -6,6 +6,10 @@ public enum Lane {
     CONTROL,
     /** Transaction markers. The response waits until other replicas have them, which may take 30 s. */
     MARKERS,
+    /** Calls to the share coordinator. The response waits until other replicas have the change. */
+    SHARE_STATE,
+    /** Records for dead-letter topics. They may be large, and wait for other replicas too. */
+    DEAD_LETTERS,
     /** Requests with large responses, or large requests: records and snapshots. */
     BULK
 }

@@ -67,6 +67,7 @@ final class ResponseCheck {
     private static final short FIRST_FIND_MANY_VERSION = 4;
     private static final short FIRST_BROKER_TRANSACTIONS_VERSION = 4;
     private static final byte GROUP_KEY = 0;
+    private static final byte SHARE_KEY = 2;
     private static final byte TOPIC_CONFIGS = 2;
     private static final byte LOG_LEVELS = 8;
     private static final byte GROUP_CONFIGS = 32;
@@ -210,6 +211,12 @@ final class ResponseCheck {
     }
 
     private boolean passes(FindCoordinatorRequest request, FindCoordinatorResponse response) {
+        if (request.keyType() == SHARE_KEY) {
+            return mayOnCluster(CLUSTER_ACTION)
+                    || (context.apiVersion() < FIRST_FIND_MANY_VERSION
+                            ? failed(response.errorCode())
+                            : all(response.coordinators(), found -> failed(found.errorCode())));
+        }
         var type = request.keyType() == GROUP_KEY ? GROUP : TRANSACTIONAL_ID;
         return context.apiVersion() < FIRST_FIND_MANY_VERSION
                 ? may(DESCRIBE, type, request.key()) || failed(response.errorCode())

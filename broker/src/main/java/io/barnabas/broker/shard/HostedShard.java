@@ -6,12 +6,14 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.Decision;
+import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
@@ -216,6 +218,21 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
     void handle(ShardHost.Event<S> event, Ticket<?> ticket) {
         tickets.add(ticket);
         decide(event, ticket);
+    }
+
+    /** See {@link ShardHost#change}. */
+    <R> void change(BiFunction<S, DecisionBuilder, R> change, Ticket<R> ticket) {
+        tickets.add(ticket);
+        try {
+            var now = clock.get();
+            var out = new DecisionBuilder(now);
+            R answer = change.apply(shard, out);
+            carryOut(out.decision(), now);
+            respondWhenCommitted(ticket, answer, now);
+            setAlarm();
+        } catch (RuntimeException | Error e) {
+            broken(ticket, e);
+        }
     }
 
     /** Passes an event without a response to the shard. */

@@ -9,12 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.coordinator.Decision;
+import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
@@ -155,6 +157,20 @@ public final class ShardHost<S extends Shard> implements PartitionListener {
         withShard(partition, ticket, hosted -> {
             if (hosted.partition().takesCoordinatorRecords()) {
                 hosted.handle(event, ticket);
+            } else {
+                ticket.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+            }
+        });
+        return ticket.answer();
+    }
+
+    /** Like {@link #askToWrite}, for an event that returns its answer, which need not be a message. */
+    public <R> CompletableFuture<R> change(
+            int partition, BiFunction<S, DecisionBuilder, R> change, Function<ErrorCode, R> failure) {
+        var ticket = new Ticket<R>(failure);
+        withShard(partition, ticket, hosted -> {
+            if (hosted.partition().takesCoordinatorRecords()) {
+                hosted.change(change, ticket);
             } else {
                 ticket.fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
             }

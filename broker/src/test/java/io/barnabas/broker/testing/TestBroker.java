@@ -35,6 +35,7 @@ public final class TestBroker implements AutoCloseable {
         properties.put("transaction.state.log.replication.factor", "1");
         properties.put("transaction.state.log.min.isr", "1");
         properties.put("transaction.state.log.num.partitions", "3");
+        properties.put("share.coordinator.state.topic.num.partitions", "3");
         properties.put("group.initial.rebalance.delay.ms", "0");
         properties.putAll(overrides);
         return new TestBroker(Broker.start(BrokerConfig.of(properties), TestBroker::isUseless));

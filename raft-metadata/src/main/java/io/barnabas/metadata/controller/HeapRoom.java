@@ -16,7 +16,8 @@ import io.barnabas.protocol.metadata.PartitionRecord;
  */
 final class HeapRoom {
     /** Without these topics, groups and transactions would not work at all. */
-    private static final Set<String> INTERNAL_TOPICS = Set.of("__consumer_offsets", "__transaction_state");
+    private static final Set<String> INTERNAL_TOPICS =
+            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
 
     private final MetadataImage image;
     private final PartitionHeap ofController;

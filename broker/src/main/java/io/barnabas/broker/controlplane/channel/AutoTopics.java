@@ -3,12 +3,14 @@ package io.barnabas.broker.controlplane.channel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
@@ -31,8 +33,6 @@ public final class AutoTopics {
     private static final int TIMEOUT_MS = 30_000;
     private static final long SAID_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_REFUSALS = 1_000;
-    private static final String OFFSETS_TOPIC = "__consumer_offsets";
-    private static final String TRANSACTIONS_TOPIC = "__transaction_state";
     /** The controller uses its default for a value of −1. */
     private static final int UNSET = -1;
 
@@ -65,16 +65,13 @@ public final class AutoTopics {
         if (!config.autoCreateTopics()) {
             return CompletableFuture.completedFuture(null);
         }
-        var settings =
-                switch (topic) {
-                    case OFFSETS_TOPIC -> offsetsTopic();
-                    case TRANSACTIONS_TOPIC -> transactionsTopic();
-                    default ->
-                        new CreatableTopic()
-                                .name(topic)
-                                .numPartitions(ifSet("num.partitions"))
-                                .replicationFactor((short) ifSet("default.replication.factor"));
-                };
+        var internal = InternalTopic.named(topic);
+        var settings = internal != null
+                ? settingsOf(internal)
+                : new CreatableTopic()
+                        .name(topic)
+                        .numPartitions(ifSet("num.partitions"))
+                        .replicationFactor((short) ifSet("default.replication.factor"));
         return create(client.causing(ApiKey.CREATE_TOPICS), settings);
     }
 
@@ -83,42 +80,31 @@ public final class AutoTopics {
         return config.isSet(key) ? config.intValue(key) : UNSET;
     }
 
-    /** Like {@link #create} for {@code __consumer_offsets}, whether or not clients may create topics. */
-    public CompletionStage<Void> createOffsetsTopic() {
-        return create(OF_NODE, offsetsTopic());
+    /** Starts to create the topic of a coordinator, whether or not clients may create topics. */
+    public CompletionStage<Void> create(InternalTopic topic) {
+        return create(OF_NODE, settingsOf(topic));
     }
 
-    private CreatableTopic offsetsTopic() {
-        var topic = new CreatableTopic()
-                .name(OFFSETS_TOPIC)
-                .numPartitions(config.intValue("offsets.topic.num.partitions"))
-                .replicationFactor((short) config.intValue("offsets.topic.replication.factor"));
-        set(topic, "cleanup.policy", "compact");
-        set(topic, "compression.type", "producer");
-        set(topic, "segment.bytes", Integer.toString(config.intValue("offsets.topic.segment.bytes")));
+    /** Starts to create a topic with these configs and the default size, with the rights of this broker. */
+    public CompletionStage<Void> create(String topic, Map<String, String> configs) {
+        return create(
+                OF_NODE,
+                configured(topic, configs)
+                        .numPartitions(ifSet("num.partitions"))
+                        .replicationFactor((short) ifSet("default.replication.factor")));
+    }
+
+    private CreatableTopic settingsOf(InternalTopic topic) {
+        return configured(topic.topicName(), topic.configs(config))
+                .numPartitions(topic.partitions(config))
+                .replicationFactor((short) topic.replicas(config));
+    }
+
+    private static CreatableTopic configured(String name, Map<String, String> configs) {
+        var topic = new CreatableTopic().name(name);
+        new TreeMap<>(configs)
+                .forEach((key, value) -> topic.configs().add(new CreatableTopicConfig().name(key).value(value)));
         return topic;
-    }
-
-    /** Like {@link #create} for {@code __transaction_state}, whether or not clients may create topics. */
-    public CompletionStage<Void> createTransactionsTopic() {
-        return create(OF_NODE, transactionsTopic());
-    }
-
-    private CreatableTopic transactionsTopic() {
-        var topic = new CreatableTopic()
-                .name(TRANSACTIONS_TOPIC)
-                .numPartitions(config.intValue("transaction.state.log.num.partitions"))
-                .replicationFactor((short) config.intValue("transaction.state.log.replication.factor"));
-        set(topic, "cleanup.policy", "compact");
-        set(topic, "compression.type", "uncompressed");
-        set(topic, "unclean.leader.election.enable", "false");
-        set(topic, "min.insync.replicas", Integer.toString(config.intValue("transaction.state.log.min.isr")));
-        set(topic, "segment.bytes", Integer.toString(config.intValue("transaction.state.log.segment.bytes")));
-        return topic;
-    }
-
-    private static void set(CreatableTopic topic, String name, String value) {
-        topic.configs().add(new CreatableTopicConfig().name(name).value(value));
     }
 
     /**
@@ -177,28 +163,17 @@ public final class AutoTopics {
         // Controllers may also be brokers. In a new cluster, they may register a moment later than this broker.
         int brokers =
                 Math.max(image.cluster().brokers().size(), config.quorumVoters().size());
-        if (image.topics().byName(OFFSETS_TOPIC) == null) {
-            warnIfMoreThan(
-                    config,
-                    brokers,
-                    "offsets.topic.replication.factor",
-                    OFFSETS_TOPIC + " cannot be created, and consumer groups get COORDINATOR_NOT_AVAILABLE",
-                    warnings);
-        }
-        if (image.topics().byName(TRANSACTIONS_TOPIC) == null) {
-            warnIfMoreThan(
-                    config,
-                    brokers,
-                    "transaction.state.log.replication.factor",
-                    TRANSACTIONS_TOPIC
-                            + " cannot be created, and transactional producers get COORDINATOR_NOT_AVAILABLE",
-                    warnings);
-            warnIfMoreThan(
-                    config,
-                    brokers,
-                    "transaction.state.log.min.isr",
-                    "transactional producers get COORDINATOR_NOT_AVAILABLE",
-                    warnings);
+        for (var topic : InternalTopic.values()) {
+            if (image.topics().byName(topic.topicName()) == null && !topic.followsOffsets(config)) {
+                var consequence = topic.users() + " get COORDINATOR_NOT_AVAILABLE";
+                warnIfMoreThan(
+                        config,
+                        brokers,
+                        topic.replicasKey(),
+                        topic.topicName() + " cannot be created, and " + consequence,
+                        warnings);
+                topic.minIsrKey().ifPresent(key -> warnIfMoreThan(config, brokers, key, consequence, warnings));
+            }
         }
         if (config.autoCreateTopics()) {
             warnIfMoreThan(

@@ -5,8 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
-import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -14,7 +15,6 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ApiKey;
@@ -27,9 +27,8 @@ import io.barnabas.protocol.message.FindCoordinatorResponse.Coordinator;
  *
  * <p>v1: key types (0 group, 1 transaction); v4: many keys at once (KIP-699); v6: key type 2, share (KIP-932). A group
  * id hashes to a partition of {@code __consumer_offsets}, and the leader of that partition coordinates the group. For
- * transactional ids, the topic is {@code __transaction_state}. Each topic is created when a client asks for the first
- * coordinator. This broker does not support share groups. It responds with UNSUPPORTED_VERSION and a message, after which
- * clients do not ask again.
+ * transactional ids, the topic is {@code __transaction_state}, and for share partitions {@code __share_group_state}. Each
+ * topic is created when a client asks for the first coordinator.
  */
 final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest> {
     private static final byte GROUP = 0;
@@ -37,19 +36,13 @@ final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest> {
     private static final byte SHARE = 2;
     private static final short FIRST_SHARE_VERSION = 6;
     private static final short FIRST_BATCH_VERSION = 4;
-    private static final String NO_SHARE_GROUPS = "This broker does not serve share groups";
     /** Kafka's error message in v1 to v3 if there is no error. */
     private static final String NO_ERROR_TEXT = "NONE";
 
-    private final GroupCoordinator groups;
-    private final TransactionCoordinator transactions;
     private final Cluster cluster;
     private final AutoTopics autoTopics;
 
-    FindCoordinatorHandler(
-            GroupCoordinator groups, TransactionCoordinator transactions, Cluster cluster, AutoTopics autoTopics) {
-        this.groups = groups;
-        this.transactions = transactions;
+    FindCoordinatorHandler(Cluster cluster, AutoTopics autoTopics) {
         this.cluster = cluster;
         this.autoTopics = autoTopics;
     }
@@ -66,6 +59,11 @@ final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest> {
 
     @Override
     public CompletionStage<FindCoordinatorResponse> handle(RequestContext context, FindCoordinatorRequest request) {
+        if (request.keyType() == SHARE
+                && context.apiVersion() >= FIRST_SHARE_VERSION
+                && !context.allowsOnCluster(Operation.CLUSTER_ACTION)) {
+            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
+        }
         return CompletableFuture.completedFuture(
                 request.keyType() < GROUP || request.keyType() > SHARE
                         ? failure(context, request, ErrorCode.INVALID_REQUEST)
@@ -110,26 +108,22 @@ final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest> {
             return none(ErrorCode.INVALID_REQUEST);
         }
         if (keyType == SHARE) {
-            return none(ErrorCode.UNSUPPORTED_VERSION).errorMessage(NO_SHARE_GROUPS);
+            var shareKey = ShareKey.parse(key);
+            return shareKey == null
+                    ? none(ErrorCode.INVALID_REQUEST)
+                    : coordinator(context, InternalTopic.SHARE_STATE, shareKey.toString());
         }
-        return keyType == GROUP ? coordinatorOfGroup(context, key) : coordinatorOfTransactions(context, key);
+        return coordinator(context, keyType == GROUP ? InternalTopic.OFFSETS : InternalTopic.TRANSACTIONS, key);
     }
 
-    private Coordinator coordinatorOfGroup(RequestContext context, String groupId) {
-        if (cluster.image().topics().byName(GroupCoordinator.TOPIC) == null) {
-            autoTopics.createOffsetsTopic();
-            return none(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-        }
-        return leader(context, new TopicPartition(GroupCoordinator.TOPIC, groups.partitionOf(groupId)));
-    }
-
-    private Coordinator coordinatorOfTransactions(RequestContext context, String transactionalId) {
-        if (cluster.image().topics().byName(TransactionCoordinator.TOPIC) == null) {
-            autoTopics.createTransactionsTopic();
+    private Coordinator coordinator(RequestContext context, InternalTopic internal, String key) {
+        var topic = cluster.image().topics().byName(internal.topicName());
+        if (topic == null) {
+            autoTopics.create(internal);
             return none(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
         return leader(
-                context, new TopicPartition(TransactionCoordinator.TOPIC, transactions.partitionOf(transactionalId)));
+                context, new TopicPartition(topic.name(), cluster.partitionOf(topic.name(), key, topic.partitionCount())));
     }
 
     private Coordinator leader(RequestContext context, TopicPartition partition) {

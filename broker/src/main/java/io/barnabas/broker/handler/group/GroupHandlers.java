@@ -27,7 +27,7 @@ public final class GroupHandlers {
             AutoTopics autoTopics,
             TransactionalCommits commits) {
         return List.of(
-                new FindCoordinatorHandler(coordinator, transactions, cluster, autoTopics),
+                new FindCoordinatorHandler(cluster, autoTopics),
                 new JoinGroupHandler(coordinator),
                 new SyncGroupHandler(coordinator),
                 new HeartbeatHandler(coordinator),

@@ -1,0 +1,100 @@
+package io.barnabas.broker.share.state;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+import io.barnabas.broker.coordinator.share.StateAnswer;
+import io.barnabas.broker.coordinator.share.StateCall;
+import io.barnabas.broker.peer.Lane;
+import io.barnabas.broker.peer.Peers;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/**
+ * Sends calls to the share coordinator of one other broker. A call leaves at once while few are under way. Otherwise it
+ * waits for the next round, which has one request for each group and kind of call. Any thread.
+ */
+final class RemoteCoordinator {
+    private static final int MAX_ROUNDS = 4;
+    private static final int MAX_CALLS_PER_ROUND = 1_000;
+    /** The coordinator gives up a commit after at most twice its timeout; this is for the way there and back. */
+    private static final long TRAVEL_MS = 2_000;
+
+    private final int brokerId;
+    private final Peers peers;
+    private final long timeoutMs;
+    /** Guarded by this object, like {@link #rounds}. */
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+    private int rounds;
+
+    private record Waiting(StateCall call, Consumer<StateAnswer> answered) {}
+
+    private record Kind(Class<?> type, String groupId) {}
+
+    RemoteCoordinator(int brokerId, Peers peers, long commitMs) {
+        this.brokerId = brokerId;
+        this.peers = peers;
+        this.timeoutMs = 2 * commitMs + TRAVEL_MS;
+    }
+
+    /** Sends a call. If the broker is out of reach, the answer is COORDINATOR_NOT_AVAILABLE. */
+    void ask(StateCall call, Consumer<StateAnswer> answered) {
+        synchronized (this) {
+            waiting.add(new Waiting(call, answered));
+        }
+        sendRound();
+    }
+
+    private void sendRound() {
+        var requests = new LinkedHashMap<Kind, List<Waiting>>();
+        synchronized (this) {
+            if (rounds == MAX_ROUNDS || waiting.isEmpty()) {
+                return;
+            }
+            rounds++;
+            for (int i = 0; i < MAX_CALLS_PER_ROUND && !waiting.isEmpty(); i++) {
+                var next = waiting.remove();
+                requests.computeIfAbsent(
+                                new Kind(next.call().getClass(), next.call().key().groupId()), kind -> new ArrayList<>())
+                        .add(next);
+            }
+        }
+        var open = new AtomicInteger(requests.size());
+        for (var calls : requests.values()) {
+            var request = StateRequests.of(calls.stream().map(Waiting::call).toList());
+            var unused = peers.<ApiMessage>send(brokerId, Lane.SHARE_STATE, request, timeoutMs)
+                    .whenComplete((response, failure) -> {
+                        answer(calls, response, failure);
+                        if (open.decrementAndGet() == 0) {
+                            endRound();
+                        }
+                    });
+        }
+    }
+
+    private void answer(List<Waiting> calls, ApiMessage response, Throwable failure) {
+        var answers = failure == null ? StateRequests.answers(response) : List.<StateAnswer>of();
+        if (answers.size() != calls.size()) {
+            var why = failure == null
+                    ? "Broker " + brokerId + " answered " + answers.size() + " of " + calls.size() + " calls."
+                    : failure.getMessage();
+            answers = Collections.nCopies(calls.size(), StateAnswer.refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, why));
+        }
+        for (int i = 0; i < calls.size(); i++) {
+            calls.get(i).answered().accept(answers.get(i));
+        }
+    }
+
+    private void endRound() {
+        synchronized (this) {
+            rounds--;
+        }
+        sendRound();
+    }
+}
