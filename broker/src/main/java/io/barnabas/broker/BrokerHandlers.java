@@ -51,6 +51,7 @@ final class BrokerHandlers {
         handlers.addAll(groups.handlers(transactions.coordinator(), transactions.verifier(), autoTopics));
         handlers.addAll(transactions.handlers());
         handlers.addAll(share.handlers());
+        handlers.addAll(groups.shareHandlers());
         handlers.add(new MetadataHandler(cluster, autoTopics, timer));
         handlers.add(
                 new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), cluster));

@@ -149,7 +149,7 @@ public final class BrokerServer implements AutoCloseable {
         replicas = new ReplicasPart(context, identity.clusterId(), logs, parts);
         var autoTopics = new AutoTopics(new Forwarding(controller, cluster(), timer), config, clock);
         share = new SharePart(context, replicas, autoTopics);
-        groups = new GroupsPart(context, replicas);
+        groups = new GroupsPart(context, replicas, share.states());
         transactions = new TransactionsPart(context, replicas, groups.coordinator());
         fullDisks = new FullDisks(
                 config.nodeId(),

@@ -10,6 +10,7 @@ import io.barnabas.broker.groupview.Lags;
 import io.barnabas.broker.groupview.LeaderWatermarks;
 import io.barnabas.broker.handler.group.GroupHandlers;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.transactions.PartitionVerifier;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 
@@ -18,8 +19,9 @@ final class GroupsPart {
     private final BrokerContext context;
     private final ReplicasPart replicas;
     private final GroupCoordinator coordinator;
+    private final ShareGroupsPart shareGroups;
 
-    GroupsPart(BrokerContext context, ReplicasPart replicas) {
+    GroupsPart(BrokerContext context, ReplicasPart replicas, ShareStates shareStates) {
         this.context = context;
         this.replicas = replicas;
         var environment = context.environment();
@@ -31,10 +33,15 @@ final class GroupsPart {
                 environment.timer(),
                 environment.clock(),
                 environment::newId);
+        shareGroups = new ShareGroupsPart(context, replicas, coordinator, shareStates);
     }
 
     GroupCoordinator coordinator() {
         return coordinator;
+    }
+
+    List<Handler<?>> shareHandlers() {
+        return shareGroups.handlers();
     }
 
     List<Handler<?>> handlers(TransactionCoordinator transactions, PartitionVerifier verifier, AutoTopics autoTopics) {

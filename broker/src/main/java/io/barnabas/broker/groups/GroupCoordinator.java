@@ -239,6 +239,11 @@ public final class GroupCoordinator {
         return host.ask(partitionOf(groupId), event, failure);
     }
 
+    /** {@link ShardHost#tell} for the shard of a group. */
+    public void tell(String groupId, ShardHost.Event<GroupShard> event) {
+        host.tell(partitionOf(groupId), event);
+    }
+
     /** {@link ShardHost#askToWrite} for the shard of a group. */
     public <R extends Message> CompletableFuture<R> askToWrite(
             String groupId, ShardHost.Event<GroupShard> event, Function<ErrorCode, R> failure) {

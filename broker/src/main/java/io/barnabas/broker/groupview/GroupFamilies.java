@@ -50,6 +50,7 @@ public final class GroupFamilies implements Supplier<List<Family>> {
                 "completed rebalances of classic groups",
                 Count.CLASSIC_REBALANCES);
         meter(families, "consumer_group_rebalance", "rebalances of consumer groups", Count.CONSUMER_REBALANCES);
+        meter(families, "share_group_rebalance", "rebalances of share groups", Count.SHARE_REBALANCES);
         loads(families);
         return families;
     }
@@ -93,7 +94,12 @@ public final class GroupFamilies implements Supplier<List<Family>> {
         long stable = totals.get(Count.CONSUMER_STABLE);
         families.add(Family.gauge(COORDINATOR + "group_count", "Groups by protocol", "protocol")
                 .add(classic(), "classic")
+                .add(totals.get(Count.SHARE_EMPTY) + totals.get(Count.SHARE_STABLE), "share")
                 .add(empty + assigning + reconciling + stable, "consumer"));
+        families.add(Family.gauge(COORDINATOR + "share_group_count", "Share groups by state", "state")
+                .add(totals.get(Count.SHARE_EMPTY), "Empty")
+                .add(totals.get(Count.SHARE_STABLE), "Stable")
+                .add(0, "Dead"));
         families.add(Family.gauge(COORDINATOR + "classic_group_count", "Classic groups by state", "state")
                 .add(totals.get(Count.CLASSIC_PREPARING_REBALANCE), "PreparingRebalance")
                 .add(totals.get(Count.CLASSIC_COMPLETING_REBALANCE), "CompletingRebalance")

@@ -1,5 +1,20 @@
 package io.barnabas.broker.request;
 
+import static io.barnabas.broker.client.access.Operation.ALTER;
+import static io.barnabas.broker.client.access.Operation.ALTER_CONFIGS;
+import static io.barnabas.broker.client.access.Operation.CLUSTER_ACTION;
+import static io.barnabas.broker.client.access.Operation.CREATE;
+import static io.barnabas.broker.client.access.Operation.DELETE;
+import static io.barnabas.broker.client.access.Operation.DESCRIBE;
+import static io.barnabas.broker.client.access.Operation.DESCRIBE_CONFIGS;
+import static io.barnabas.broker.client.access.Operation.IDEMPOTENT_WRITE;
+import static io.barnabas.broker.client.access.Operation.READ;
+import static io.barnabas.broker.client.access.Operation.WRITE;
+import static io.barnabas.broker.request.ResourceType.CLUSTER;
+import static io.barnabas.broker.request.ResourceType.GROUP;
+import static io.barnabas.broker.request.ResourceType.TOPIC;
+import static io.barnabas.broker.request.ResourceType.TRANSACTIONAL_ID;
+
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -42,21 +57,6 @@ import io.barnabas.protocol.message.OffsetForLeaderEpochResponse;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.TxnOffsetCommitResponse;
 import io.barnabas.protocol.wire.ApiMessage;
-
-import static io.barnabas.broker.client.access.Operation.ALTER;
-import static io.barnabas.broker.client.access.Operation.ALTER_CONFIGS;
-import static io.barnabas.broker.client.access.Operation.CLUSTER_ACTION;
-import static io.barnabas.broker.client.access.Operation.CREATE;
-import static io.barnabas.broker.client.access.Operation.DELETE;
-import static io.barnabas.broker.client.access.Operation.DESCRIBE;
-import static io.barnabas.broker.client.access.Operation.DESCRIBE_CONFIGS;
-import static io.barnabas.broker.client.access.Operation.IDEMPOTENT_WRITE;
-import static io.barnabas.broker.client.access.Operation.READ;
-import static io.barnabas.broker.client.access.Operation.WRITE;
-import static io.barnabas.broker.request.ResourceType.CLUSTER;
-import static io.barnabas.broker.request.ResourceType.GROUP;
-import static io.barnabas.broker.request.ResourceType.TOPIC;
-import static io.barnabas.broker.request.ResourceType.TRANSACTIONAL_ID;
 
 /**
  * Checks a second time, apart from the handler, that the client has the right to each resource that a response serves.
@@ -108,6 +108,11 @@ final class ResponseCheck {
             case CONSUMER_GROUP_HEARTBEAT ->
                 passes((ConsumerGroupHeartbeatRequest) request, (ConsumerGroupHeartbeatResponse) response);
             case CONSUMER_GROUP_DESCRIBE -> passes((ConsumerGroupDescribeResponse) response);
+            case SHARE_GROUP_HEARTBEAT,
+                    SHARE_GROUP_DESCRIBE,
+                    DESCRIBE_SHARE_GROUP_OFFSETS,
+                    ALTER_SHARE_GROUP_OFFSETS,
+                    DELETE_SHARE_GROUP_OFFSETS -> new ShareGroupCheck(this::may).passes(request, response);
             case INIT_PRODUCER_ID -> passes((InitProducerIdRequest) request, (InitProducerIdResponse) response);
             case ADD_PARTITIONS_TO_TXN ->
                 passes((AddPartitionsToTxnRequest) request, (AddPartitionsToTxnResponse) response);

@@ -1,7 +1,10 @@
 package io.barnabas.broker.coordinator.group;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
+import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.group.offsets.OffsetStore;
@@ -10,8 +13,11 @@ import io.barnabas.broker.coordinator.group.state.CommittedOffset;
 import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupCounts;
+import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.broker.coordinator.group.state.Notice;
+import io.barnabas.broker.coordinator.group.state.RecordWriter;
+import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
@@ -23,44 +29,63 @@ import io.barnabas.protocol.message.OffsetDeleteResponse.OffsetDeleteResponseTop
 
 /**
  * Removes groups and offsets: on request (DeleteGroups, API 42; OffsetDelete, API 47), after their retention, or when
- * their topic is deleted. This class only writes the records; the caller applies them.
+ * their topic is deleted. Except in {@link #deleteGroups}, this class only writes the records; the caller applies
+ * them.
  */
 final class GroupDeletion {
     private final GroupConfig config;
     private final Groups groups;
     private final OffsetStore store;
     private final GroupCounts counts;
+    private final RecordWriter writer;
+    private final List<GroupProtocol> protocols;
 
-    GroupDeletion(GroupConfig config, Groups groups, OffsetStore store, GroupCounts counts) {
-        this.config = config;
-        this.groups = groups;
+    GroupDeletion(ShardParts parts, OffsetStore store, List<GroupProtocol> protocols) {
+        this.config = parts.config();
+        this.groups = parts.groups();
+        this.counts = parts.counts();
+        this.writer = parts.writer();
         this.store = store;
-        this.counts = counts;
+        this.protocols = protocols;
     }
 
+    /** Responds when all groups are done. A protocol may take several decisions for one. */
     void deleteGroups(List<String> ids, Pending pending, DecisionBuilder builder) {
         var response = new DeleteGroupsResponse();
-        for (String id : ids) {
-            var error = deleteGroup(id, builder);
-            response.results().add(new DeletableGroupResult().groupId(id).errorCode(error.code()));
-        }
+        ids.forEach(id -> response.results().add(new DeletableGroupResult().groupId(id)));
+        int[] open = {ids.size()};
         builder.allowSplit();
-        builder.reply(pending, response);
+        if (ids.isEmpty()) {
+            builder.reply(pending, response);
+        }
+        for (var result : response.results()) {
+            BiConsumer<ErrorCode, DecisionBuilder> done = (error, later) -> {
+                result.errorCode(error.code());
+                if (--open[0] == 0) {
+                    later.reply(pending, response);
+                }
+            };
+            deleteGroup(groups.find(result.groupId()), done, builder);
+        }
     }
 
-    private ErrorCode deleteGroup(String id, DecisionBuilder builder) {
-        var group = groups.find(id);
-        if (group == null) {
-            return ErrorCode.GROUP_ID_NOT_FOUND;
+    private void deleteGroup(Group group, BiConsumer<ErrorCode, DecisionBuilder> done, DecisionBuilder builder) {
+        if (group == null || !group.isEmpty()) {
+            done.accept(group == null ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NON_EMPTY_GROUP, builder);
+            return;
         }
-        if (!group.isEmpty()) {
-            return ErrorCode.NON_EMPTY_GROUP;
+        for (var protocol : protocols) {
+            if (protocol.delete(group, done, builder)) {
+                return;
+            }
         }
-        for (var partition : store.partitionsOf(id)) {
-            builder.record(GroupRecords.offsetGone(id, partition.topic(), partition.partition()));
+        var records = new ArrayList<CoordinatorRecord>();
+        for (var partition : store.partitionsOf(group.id())) {
+            records.add(GroupRecords.offsetGone(group.id(), partition.topic(), partition.partition()));
         }
-        group.tombstones().forEach(builder::record);
-        return ErrorCode.NONE;
+        records.addAll(group.tombstones());
+        writer.write(records, builder);
+        done.accept(ErrorCode.NONE, builder);
     }
 
     void deleteOffsets(OffsetDeleteRequest request, Pending pending, DecisionBuilder builder) {

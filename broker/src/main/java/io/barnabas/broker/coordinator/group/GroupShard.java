@@ -108,9 +108,9 @@ public final class GroupShard implements Shard {
             List<Function<ShardParts, GroupProtocol>> further) {
         this.config = config;
         this.offsets = new Offsets(config, groups, store);
-        this.removals = new GroupDeletion(config, groups, store, counts);
         this.descriptions = new Descriptions(groups, consumerConfig, topics);
         var parts = new ShardParts(config, groups, deadlines, counts, topics, new TopicHashes(), uuids, this::write);
+        this.removals = new GroupDeletion(parts, store, protocols);
         this.classic = new ClassicProtocol(parts);
         this.consumer = new ConsumerProtocol(parts, consumerConfig, patterns, classic.rebalance());
         protocols.add(classic);
@@ -340,7 +340,7 @@ public final class GroupShard implements Shard {
     public Decision deleteGroups(Moment now, List<String> groupIds, Pending pending) {
         var builder = new DecisionBuilder(now);
         removals.deleteGroups(groupIds, pending, builder);
-        return applied(builder);
+        return builder.decision();
     }
 
     public Decision deleteOffsets(Moment now, OffsetDeleteRequest request, Pending pending) {

@@ -1,0 +1,121 @@
+package io.barnabas.broker.coordinator.group.share;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.coordinator.DecisionBuilder;
+import io.barnabas.broker.coordinator.group.share.StateWork.Failure;
+import io.barnabas.broker.coordinator.group.state.Refusal;
+import io.barnabas.broker.coordinator.group.state.ShardParts;
+import io.barnabas.broker.coordinator.group.topics.TopicFacts;
+import io.barnabas.broker.coordinator.group.topics.Topics;
+import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
+
+/** Creates the state of share partitions: for a group's subscriptions, or with an administrator's offsets. */
+final class Initializations {
+    /** The partition's leader applies {@code share.auto.offset.reset}. */
+    private static final long LEADER_CHOOSES = -1;
+
+    private final ShardParts parts;
+
+    /** The offset at which a share partition starts. */
+    record Start(TopicFacts topic, int partition, long offset) {}
+
+    Initializations(ShardParts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * Returns the subscribed partitions without state. Those of a topic that the group reads already start at 0: they
+     * were added later, and nothing in them is older than the subscription.
+     */
+    static List<Start> missing(ShareGroup group, Topics topics) {
+        var missing = new ArrayList<Start>();
+        for (String name : group.subscribedTopics()) {
+            var topic = topics.byName(name);
+            var known = topic == null ? null : group.stored().initialized(topic.id());
+            for (int partition = 0; known != null && partition < topic.partitionCount(); partition++) {
+                if (!known.contains(partition)) {
+                    missing.add(new Start(topic, partition, known.isEmpty() ? LEADER_CHOOSES : 0));
+                }
+            }
+        }
+        return missing;
+    }
+
+    /**
+     * Begins the work. Precondition: the group's queue is not busy.
+     *
+     * @return why the group cannot have these partitions; null if the work has begun and {@code then} will run
+     */
+    Refusal begin(ShareGroup group, List<Start> starts, StateQueue.Sequel then, DecisionBuilder builder) {
+        if (starts.isEmpty()) {
+            then.run(Map.of(), builder);
+            return null;
+        }
+        var stored = group.stored().copy();
+        starts.forEach(start -> stored.beginInitializing(start.topic(), start.partition()));
+        var record = ShareRecords.stored(group.id(), stored);
+        // Later records may list a topic in two stages, and must fit too.
+        int limit = parts.config().maxRecordBytes() / 2;
+        if (record.sizeBytes() > limit) {
+            return new Refusal(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "The list of the group's partitions takes " + record.sizeBytes() + " bytes, but the limit is "
+                            + limit + " (half of message.max.bytes).");
+        }
+        int stateEpoch = unusedEpoch(group, builder);
+        parts.writer().write(List.of(record), builder);
+        var calls = new ArrayList<StateWork.Call>();
+        starts.forEach(start -> calls.add(new StateWork.Initialize(key(group, start), stateEpoch, start.offset())));
+        StateQueue.Sequel sequel = (failures, later) -> {
+            end(group, starts, failures, later);
+            then.run(failures, later);
+        };
+        group.queue().start(new StateWork(group.id(), calls), sequel, builder);
+        return null;
+    }
+
+    /**
+     * The share coordinator accepts an equal state epoch. So each attempt needs a higher one, or a late call of an
+     * earlier attempt could wipe out what members have acknowledged since.
+     */
+    private int unusedEpoch(ShareGroup group, DecisionBuilder builder) {
+        if (group.generation() <= group.queue().usedEpoch()) {
+            int epoch = group.queue().usedEpoch() + 1;
+            parts.writer().write(List.of(ShareRecords.epoch(group.id(), epoch, group.metadataHash())), builder);
+            if (group.isEmpty()) {
+                parts.writer().write(List.of(ShareRecords.targetEpoch(group.id(), epoch, 0)), builder);
+            }
+        }
+        group.queue().used(group.generation());
+        return group.generation();
+    }
+
+    private void end(ShareGroup group, List<Start> starts, Map<ShareKey, Failure> failures, DecisionBuilder builder) {
+        var troubled = new HashSet<Uuid>();
+        failures.keySet().forEach(key -> troubled.add(key.topicId()));
+        var stored = group.stored().copy();
+        for (var start : starts) {
+            // A new topic is initialized as a whole, or its other partitions would later count as added.
+            boolean failed = start.offset() == LEADER_CHOOSES
+                    ? troubled.contains(start.topic().id())
+                    : failures.containsKey(key(group, start));
+            if (!failed) {
+                stored.endInitializing(start.topic().id(), start.partition());
+                group.hasNewPartitions(true);
+            }
+        }
+        if (failures.size() < starts.size()) {
+            parts.writer().write(List.of(ShareRecords.stored(group.id(), stored)), builder);
+        }
+    }
+
+    static ShareKey key(ShareGroup group, Start start) {
+        return new ShareKey(group.id(), start.topic().id(), start.partition());
+    }
+}

@@ -1,0 +1,254 @@
+package io.barnabas.broker.coordinator.group.share;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+import io.barnabas.broker.coordinator.CoordinatorRecord;
+import io.barnabas.broker.coordinator.Deadlines;
+import io.barnabas.broker.coordinator.DecisionBuilder;
+import io.barnabas.broker.coordinator.group.state.Alarm;
+import io.barnabas.broker.coordinator.group.state.Commit;
+import io.barnabas.broker.coordinator.group.state.Group;
+import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
+import io.barnabas.broker.coordinator.group.state.MemberTimers;
+import io.barnabas.broker.coordinator.group.state.StateCount;
+import io.barnabas.protocol.ErrorCode;
+
+/**
+ * A share group: its members read the same partitions, so nothing is revoked and each member moves straight to its
+ * target. Only records change the members, the epochs and the stored partitions.
+ */
+final class ShareGroup implements Group {
+    static final String TYPE = "share";
+    static final int FIRST_EPOCH = 1;
+    /** Approximate heap size of a group without members. It counts, because a share group never expires. */
+    static final int OBJECT_BYTES = 1_000;
+
+    private final String id;
+    private final Deadlines<Alarm> deadlines;
+    private final Map<String, ShareMember> members = new TreeMap<>();
+    private final Map<String, MemberTimers> timers = new HashMap<>();
+    /** How many members subscribe to each topic. */
+    private final Map<String, Integer> subscribers = new TreeMap<>();
+
+    private final StateCount stateCount = new StateCount(Count.SHARE_EMPTY);
+    private final StateQueue queue = new StateQueue();
+    private StoredPartitions stored = new StoredPartitions();
+    private int epoch = FIRST_EPOCH;
+    private long metadataHash;
+    private int targetEpoch = FIRST_EPOCH;
+    private long targetTimestampMs;
+    private long heapBytes;
+    private int settledSize;
+    private boolean rebalancing;
+    private long checkedVersion = -1;
+    private boolean hasNewPartitions;
+
+    ShareGroup(String id, Deadlines<Alarm> deadlines) {
+        this.id = id;
+        this.deadlines = deadlines;
+        grow(OBJECT_BYTES);
+    }
+
+    void replayEpoch(int next, long hash) {
+        epoch = next;
+        metadataHash = hash;
+    }
+
+    void replayTargetEpoch(int next, long timestampMs) {
+        targetEpoch = next;
+        targetTimestampMs = timestampMs;
+    }
+
+    void replayStored(StoredPartitions next) {
+        grow(next.heapBytes() - stored.heapBytes());
+        stored = next;
+        checkedVersion = -1;
+    }
+
+    /** Any record of a member creates it, because compaction may have moved its first record behind the others. */
+    void replayMember(String memberId, UnaryOperator<ShareMember> change) {
+        var before = members.get(memberId);
+        var after = change.apply(before == null ? ShareMember.unknown(memberId) : before);
+        members.put(memberId, after);
+        grow(after.heapBytes() - (before == null ? 0 : before.heapBytes()));
+        resubscribe(before == null ? Set.of() : before.profile().topics(), after.profile().topics());
+        stateCount.move(Count.SHARE_STABLE);
+    }
+
+    void replayMemberGone(String memberId) {
+        var gone = members.remove(memberId);
+        if (gone != null) {
+            grow(-gone.heapBytes());
+            resubscribe(gone.profile().topics(), Set.of());
+            stateCount.move(members.isEmpty() ? Count.SHARE_EMPTY : Count.SHARE_STABLE);
+        }
+        var running = timers.remove(memberId);
+        if (running != null) {
+            running.cancel();
+        }
+    }
+
+    private void resubscribe(Set<String> before, Set<String> after) {
+        if (!before.equals(after)) {
+            after.forEach(topic -> subscribers.merge(topic, 1, Integer::sum));
+            before.forEach(topic -> subscribers.compute(topic, (name, count) -> count == 1 ? null : count - 1));
+            checkedVersion = -1;
+        }
+    }
+
+    private void grow(long bytes) {
+        heapBytes += bytes;
+        stateCount.memberBytes(heapBytes);
+    }
+
+    /** Returns null if there is no such member. */
+    ShareMember member(String memberId) {
+        return members.get(memberId);
+    }
+
+    /** A live view, in the order of their ids. */
+    Collection<ShareMember> members() {
+        return members.values();
+    }
+
+    Set<String> subscribedTopics() {
+        return subscribers.keySet();
+    }
+
+    StoredPartitions stored() {
+        return stored;
+    }
+
+    StateQueue queue() {
+        return queue;
+    }
+
+    long metadataHash() {
+        return metadataHash;
+    }
+
+    int targetEpoch() {
+        return targetEpoch;
+    }
+
+    /** When the target assignment was computed; 0 if that is not known. */
+    long targetTimestampMs() {
+        return targetTimestampMs;
+    }
+
+    /**
+     * The version of the topics with which subscriptions and stored partitions were last found to agree; -1 after a
+     * change. It spares most heartbeats that comparison.
+     */
+    long checkedVersion() {
+        return checkedVersion;
+    }
+
+    void checkedVersion(long version) {
+        checkedVersion = version;
+    }
+
+    /** Whether partitions were initialized since the last target assignment. */
+    boolean hasNewPartitions() {
+        return hasNewPartitions;
+    }
+
+    void hasNewPartitions(boolean has) {
+        hasNewPartitions = has;
+    }
+
+    /** Whether a rebalance was reported as begun, but not yet as over. */
+    boolean isRebalancing() {
+        return rebalancing;
+    }
+
+    void beginRebalance() {
+        rebalancing = true;
+    }
+
+    void settle() {
+        rebalancing = false;
+        settledSize = size();
+    }
+
+    void startSession(String memberId, int timeoutMs, DecisionBuilder builder) {
+        timers.computeIfAbsent(memberId, missing -> new MemberTimers(id, memberId, deadlines))
+                .startSession(timeoutMs, builder);
+    }
+
+    @Override
+    public String id() {
+        return id;
+    }
+
+    @Override
+    public String type() {
+        return TYPE;
+    }
+
+    @Override
+    public String protocolTypeText() {
+        return TYPE;
+    }
+
+    @Override
+    public String stateText() {
+        return isEmpty() ? "Empty" : "Stable";
+    }
+
+    @Override
+    public int generation() {
+        return epoch;
+    }
+
+    @Override
+    public int size() {
+        return members.size();
+    }
+
+    @Override
+    public int settledSize() {
+        return settledSize;
+    }
+
+    @Override
+    public StateCount stateCount() {
+        return stateCount;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return members.isEmpty();
+    }
+
+    @Override
+    public boolean isSubscribedTo(String topic) {
+        return subscribers.containsKey(topic);
+    }
+
+    @Override
+    public void cancelTimers() {
+        timers.values().forEach(MemberTimers::cancel);
+    }
+
+    @Override
+    public List<CoordinatorRecord> tombstones() {
+        return ShareRecords.groupGone(id, members.keySet());
+    }
+
+    @Override
+    public boolean keepsOffsets() {
+        return false;
+    }
+
+    @Override
+    public ErrorCode checkCommit(Commit commit) {
+        return ErrorCode.GROUP_ID_NOT_FOUND;
+    }
+}

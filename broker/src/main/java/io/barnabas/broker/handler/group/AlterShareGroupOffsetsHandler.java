@@ -1,0 +1,110 @@
+package io.barnabas.broker.handler.group;
+
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.coordinator.group.share.ShareProtocol;
+import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.Cost;
+import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.AlterShareGroupOffsetsRequest;
+import io.barnabas.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
+import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse;
+import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition;
+import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic;
+import io.barnabas.protocol.message.ApiKey;
+
+/**
+ * API 91 · AlterShareGroupOffsets · v0. Sets the start offsets of a share group without members, and forgets what was
+ * delivered. A missing group is created.
+ */
+final class AlterShareGroupOffsetsHandler implements Handler<AlterShareGroupOffsetsRequest> {
+    private final GroupCoordinator coordinator;
+    private final Supplier<Optional<String>> whyOff;
+    private final Cluster cluster;
+
+    AlterShareGroupOffsetsHandler(GroupCoordinator coordinator, Supplier<Optional<String>> whyOff, Cluster cluster) {
+        this.coordinator = coordinator;
+        this.whyOff = whyOff;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.ALTER_SHARE_GROUP_OFFSETS;
+    }
+
+    @Override
+    public Declaration declaration() {
+        var access = Access.to(Operation.READ, ResourceType.GROUP, (AlterShareGroupOffsetsRequest request) -> request.groupId())
+                .and(Access.PER_RESOURCE);
+        return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
+    }
+
+    @Override
+    public CompletionStage<AlterShareGroupOffsetsResponse> handle(RequestContext context, AlterShareGroupOffsetsRequest request) {
+        var off = whyOff.get();
+        if (off.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    failure(context, request, ErrorCode.UNSUPPORTED_VERSION).errorMessage(off.get()));
+        }
+        if (request.groupId().isEmpty()) {
+            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_GROUP_ID));
+        }
+        var allowed = new AlterShareGroupOffsetsRequest().groupId(request.groupId());
+        var refused = new ArrayList<AlterShareGroupOffsetsResponseTopic>();
+        for (var topic : request.topics()) {
+            if (!context.allows(Operation.READ, ResourceType.TOPIC, topic.topicName())) {
+                refused.add(failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+            } else if (cluster.image().topics().byName(topic.topicName()) == null) {
+                refused.add(failed(topic, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+            } else {
+                allowed.topics().add(topic);
+            }
+        }
+        if (!coordinator.memberMemory().hasRoomFor(ShareProtocol.heapBytes(allowed))) {
+            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.COORDINATOR_NOT_AVAILABLE)
+                    .errorMessage(ShareGroupHandlers.NO_MEMORY));
+        }
+        return coordinator
+                .askToWrite(
+                        request.groupId(),
+                        (shard, now, pending) -> shard.protocol(ShareProtocol.class).alterOffsets(now, allowed, pending),
+                        error -> failure(context, request, error))
+                .thenApply(response -> {
+                    if (response.errorCode() == ErrorCode.NONE.code()) {
+                        response.responses().addAll(0, refused);
+                    }
+                    return response;
+                });
+    }
+
+    private static AlterShareGroupOffsetsResponseTopic failed(AlterShareGroupOffsetsRequestTopic topic, ErrorCode error) {
+        var answer = new AlterShareGroupOffsetsResponseTopic().topicName(topic.topicName());
+        for (var partition : topic.partitions()) {
+            answer.partitions()
+                    .add(new AlterShareGroupOffsetsResponsePartition()
+                            .partitionIndex(partition.partitionIndex())
+                            .errorCode(error.code())
+                            .errorMessage(error.message()));
+        }
+        return answer;
+    }
+
+    @Override
+    public AlterShareGroupOffsetsResponse failure(
+            RequestContext context, AlterShareGroupOffsetsRequest request, ErrorCode error) {
+        return new AlterShareGroupOffsetsResponse().errorCode(error.code()).errorMessage(error.message());
+    }
+}

@@ -1,0 +1,153 @@
+package io.barnabas.broker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+import io.barnabas.broker.testing.RawClient;
+import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.protocol.message.ShareGroupHeartbeatRequest;
+import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Share groups in a running broker, with its share coordinator. */
+class ShareGroupsIT {
+    private static final Map<String, String> SETTINGS =
+            Map.of("offsets.topic.num.partitions", "2", "share.coordinator.state.topic.num.partitions", "2");
+
+    @TempDir
+    static Path folder;
+
+    private static TestBroker broker;
+    private static Admin admin;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = TestBroker.start(folder, SETTINGS);
+        admin = Admin.create(broker.clientSettings());
+        assertEquals(Map.of(), offsets("none"));
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        broker.close();
+    }
+
+    private static void topic(String name, int partitions) throws Exception {
+        admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1))).all().get();
+    }
+
+    private static void produce(String topic, int partition, int count) throws Exception {
+        try (var producer =
+                new KafkaProducer<>(broker.clientSettings(), new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < count; i++) {
+                producer.send(new ProducerRecord<>(topic, partition, "k", "v")).get();
+            }
+        }
+    }
+
+    private static Map<TopicPartition, SharePartitionOffsetInfo> offsets(String group) throws Exception {
+        return admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(group)
+                .get();
+    }
+
+    private static ShareGroupHeartbeatResponse heartbeat(String group, int epoch, String topic) throws Exception {
+        try (var client = new RawClient(broker.port())) {
+            var request = new ShareGroupHeartbeatRequest()
+                    .groupId(group)
+                    .memberId("m")
+                    .memberEpoch(epoch)
+                    .subscribedTopicNames(List.of(topic));
+            return client.call(request, 1, ShareGroupHeartbeatResponse.class);
+        }
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!condition.call()) {
+            assertTrue(System.nanoTime() < deadline, "The condition did not come true");
+            Thread.sleep(10);
+        }
+    }
+
+    private static void joinUntilAssigned(String group, String topic, int partitions) throws Exception {
+        await(() -> {
+            var assignment = heartbeat(group, 0, topic).assignment();
+            return assignment != null
+                    && assignment.topicPartitions().stream()
+                            .anyMatch(assigned -> assigned.partitions().size() == partitions);
+        });
+    }
+
+    @Test
+    void partitionsThatAreAddedLaterSkipNothing() throws Exception {
+        topic("grows", 1);
+        joinUntilAssigned("grows", "grows", 1);
+        admin.createPartitions(Map.of("grows", NewPartitions.increaseTo(2))).all().get();
+        produce("grows", 1, 3);
+        joinUntilAssigned("grows", "grows", 2);
+
+        var added = offsets("grows").get(new TopicPartition("grows", 1));
+        assertEquals(0, added.startOffset());
+        assertEquals(Optional.of(3L), added.lag());
+    }
+
+    @Test
+    void theLagOfNewOffsetsShowsBeforeAnyFetch() throws Exception {
+        topic("reset", 1);
+        produce("reset", 0, 5);
+        var partition = new TopicPartition("reset", 0);
+        for (long offset : new long[] {4, 1}) {
+            admin.alterShareGroupOffsets("reset", Map.of(partition, offset)).all().get();
+            assertEquals(offset, offsets("reset").get(partition).startOffset());
+            assertEquals(Optional.of(5 - offset), offsets("reset").get(partition).lag());
+        }
+        admin.deleteShareGroupOffsets("reset", Set.of("reset")).all().get();
+        assertEquals(Map.of(), offsets("reset"));
+    }
+
+    @Test
+    void deletingAGroupDeletesItsState() throws Exception {
+        topic("gone", 2);
+        var partition = new TopicPartition("gone", 0);
+        admin.alterShareGroupOffsets("gone", Map.of(partition, 0L)).all().get();
+        joinUntilAssigned("gone", "gone", 2);
+        var listed = admin.listGroups().all().get().stream()
+                .filter(group -> group.groupId().equals("gone"))
+                .findAny()
+                .orElseThrow();
+        assertEquals(Optional.of(GroupType.SHARE), listed.type());
+        assertEquals(Optional.of(GroupState.STABLE), listed.groupState());
+
+        assertEquals(0, heartbeat("gone", -1, "gone").errorCode());
+        admin.deleteShareGroups(List.of("gone")).all().get();
+        var named = Map.of("gone", new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition)));
+        var left = admin.listShareGroupOffsets(named).partitionsToOffsetInfo("gone").get();
+        assertEquals(Collections.singletonMap(partition, null), left);
+        assertTrue(admin.listGroups().all().get().stream().noneMatch(group -> group.groupId().equals("gone")));
+    }
+}
