@@ -40,6 +40,7 @@ final class BrokerHandlers {
             TransactionsPart transactions,
             SharePart share,
             AutoTopics autoTopics,
+            StartedParts parts,
             Authorizer authorizer) {
         var config = context.config();
         var cluster = replicas.cluster();
@@ -55,6 +56,7 @@ final class BrokerHandlers {
         handlers.add(new MetadataHandler(cluster, autoTopics, timer));
         handlers.add(
                 new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), cluster));
+        handlers.addAll(ClientMetricsPart.handlers(context, cluster, parts));
         handlers.addAll(SecurityHandlers.ofBroker(config, forwarding, cluster, clock));
         handlers.add(new CreateTopicsHandler(forwarding::forward));
         handlers.add(new DeleteTopicsHandler(forwarding::forward, cluster, config.booleanValue("delete.topic.enable")));

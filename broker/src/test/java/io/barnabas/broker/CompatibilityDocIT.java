@@ -2,9 +2,11 @@ package io.barnabas.broker;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.testing.MockCollector;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.message.ApiVersionsRequest;
@@ -41,7 +43,9 @@ class CompatibilityDocIT {
 
     private String table() throws Exception {
         var answered = new TreeMap<Short, String>();
-        try (var broker = TestBroker.start(logDir);
+        // The APIs of client telemetry are advertised only with an endpoint.
+        try (var collector = new MockCollector();
+                var broker = TestBroker.start(logDir, Map.of("telemetry.otlp.endpoint", collector.url()));
                 var client = new RawClient(broker.port())) {
             for (var api : client.call(new ApiVersionsRequest(), 0, ApiVersionsResponse.class)
                     .apiKeys()) {

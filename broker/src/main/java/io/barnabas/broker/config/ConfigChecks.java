@@ -101,6 +101,7 @@ final class ConfigChecks {
         AddressLimits.of(config);
         DefaultsOfTopics.check(config);
         GroupRanges.check(config);
+        OtlpUrl.check(config);
         var cleaners = config.intValue("log.cleaner.threads");
         require(cleaners >= 1, "Log cleaner threads should be at least 1");
         require(

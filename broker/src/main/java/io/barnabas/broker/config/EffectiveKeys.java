@@ -233,6 +233,8 @@ public final class EffectiveKeys {
             "ssl.truststore.password",
             "ssl.truststore.type",
             "super.users",
+            "telemetry.max.bytes",
+            "telemetry.otlp.endpoint",
             "transaction.abort.timed.out.transaction.cleanup.interval.ms",
             "transaction.max.timeout.ms",
             "transaction.partition.verification.enable",

@@ -31,7 +31,7 @@ class ConfigurationDocTest {
             new Subject(
                     "tiered storage",
                     "remote.* log.local.retention.* log.remote.* follower.fetch.last.tiered.offset.enable"),
-            new Subject("metric reporters", "kafka.metrics.* metric.reporters metrics.* telemetry.max.bytes"),
+            new Subject("metric reporters", "kafka.metrics.* metric.reporters metrics.*"),
             new Subject(
                     "threads and queues",
                     "background.threads queued.max.*"

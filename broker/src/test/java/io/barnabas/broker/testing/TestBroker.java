@@ -21,6 +21,15 @@ public final class TestBroker implements AutoCloseable {
     }
 
     public static TestBroker start(Path logDir, Map<String, String> overrides) throws Exception {
+        return new TestBroker(Broker.start(config(logDir, overrides), TestBroker::isUseless));
+    }
+
+    /** The configuration of such a broker, for a test that does not start it. */
+    public static BrokerConfig config(Map<String, String> overrides) {
+        return config(Path.of("unused"), overrides);
+    }
+
+    private static BrokerConfig config(Path logDir, Map<String, String> overrides) {
         var properties = new LinkedHashMap<String, String>();
         properties.put("process.roles", "broker,controller");
         properties.put("node.id", "1");
@@ -38,7 +47,7 @@ public final class TestBroker implements AutoCloseable {
         properties.put("share.coordinator.state.topic.num.partitions", "3");
         properties.put("group.initial.rebalance.delay.ms", "0");
         properties.putAll(overrides);
-        return new TestBroker(Broker.start(BrokerConfig.of(properties), TestBroker::isUseless));
+        return BrokerConfig.of(properties);
     }
 
     private static void isUseless() {

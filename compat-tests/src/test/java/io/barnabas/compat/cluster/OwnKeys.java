@@ -18,7 +18,8 @@ public final class OwnKeys {
             "group.lag.max.series",
             "log.dir.min.free.bytes",
             "metadata.history.abandon",
-            "super.users");
+            "super.users",
+            "telemetry.otlp.endpoint");
 
     private static final Pattern LINE = Pattern.compile("(?m)^ *(" + String.join("|", NAMES) + ") ?=.*\\n?");
 

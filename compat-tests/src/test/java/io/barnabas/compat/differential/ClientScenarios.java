@@ -197,7 +197,7 @@ final class ClientScenarios {
      * If both products advertise an API, the version ranges must be equal. docs/compatibility.md lists the APIs that
      * only one of them has.
      */
-    private static void apiRanges(Session session) {
+    static void apiRanges(Session session) {
         ApiVersionsResponseData response = apiVersions(session);
         session.transcript().note("error " + response.errorCode());
         for (int key : new int[] {

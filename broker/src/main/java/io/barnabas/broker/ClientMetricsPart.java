@@ -1,0 +1,41 @@
+package io.barnabas.broker;
+
+import java.util.List;
+
+import io.barnabas.broker.clientmetrics.ClientMetrics;
+import io.barnabas.broker.clientmetrics.Exporter;
+import io.barnabas.broker.clientmetrics.HttpEndpoint;
+import io.barnabas.broker.config.OtlpUrl;
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.handler.client.GetTelemetrySubscriptionsHandler;
+import io.barnabas.broker.handler.client.PushTelemetryHandler;
+import io.barnabas.broker.request.Handler;
+import org.slf4j.LoggerFactory;
+
+/** Puts client telemetry together. Without an endpoint it has no handlers, so that clients do not collect metrics. */
+final class ClientMetricsPart {
+    private ClientMetricsPart() {}
+
+    static List<Handler<?>> handlers(BrokerContext context, Cluster cluster, StartedParts parts) {
+        var url = OtlpUrl.of(context.config());
+        if (url.isEmpty()) {
+            return List.of();
+        }
+        LoggerFactory.getLogger(ClientMetricsPart.class).info("The metrics of clients go to {}", url.get());
+        var environment = context.environment();
+        var exporter = parts.add(new Exporter(
+                new HttpEndpoint(url.get()),
+                environment.threads(),
+                environment.timer(),
+                environment.clock(),
+                context.telemetry()));
+        var metrics = new ClientMetrics(
+                context.config(),
+                () -> cluster.image().configs(),
+                environment.clock(),
+                environment::newId,
+                exporter::offer);
+        context.telemetry().source(metrics::families);
+        return List.of(new GetTelemetrySubscriptionsHandler(metrics), new PushTelemetryHandler(metrics));
+    }
+}

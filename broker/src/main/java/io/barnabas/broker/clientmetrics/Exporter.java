@@ -1,0 +1,208 @@
+package io.barnabas.broker.clientmetrics;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.time.Timer;
+import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.runtime.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queues the pushes of clients and sends them to the endpoint in their order, several in one request. If the endpoint
+ * does not keep up, the oldest are dropped. Any thread; only the threads {@code otlp-n} wait for the endpoint.
+ */
+public final class Exporter implements AutoCloseable {
+    static final int MAX_QUEUED_BYTES = 8 << 20;
+    static final int TIMEOUT_MS = 10_000;
+    static final long FIRST_PAUSE_MS = 1_000;
+    static final long LONGEST_PAUSE_MS = 30_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
+    private static final int BATCH_BYTES = 1 << 20;
+    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** OTLP allows a request to be repeated only after these statuses. */
+    private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
+
+    private static final String METRIC = "barnabas_client_telemetry_";
+
+    private final Endpoint endpoint;
+    private final Threads.Pool threads;
+    private final Timer timer;
+    private final Clock clock;
+    private final LongAdder sent;
+    private final LongAdder overflowed;
+    private final LongAdder refused;
+    private final LongAdder failures;
+
+    private final Deque<byte[]> queue = new ArrayDeque<>();
+    private long queuedBytes;
+    /** Whether {@link #drain} runs or is scheduled. */
+    private boolean isDraining;
+
+    private boolean isClosed;
+
+    // For the thread that drains.
+    private long pauseMs = FIRST_PAUSE_MS;
+    private long nextWarningAt;
+    private int toSendAlone;
+
+    public Exporter(Endpoint endpoint, Threads threads, Timer timer, Clock clock, Telemetry telemetry) {
+        this.endpoint = endpoint;
+        // The second thread aborts a request in which the first is stuck.
+        this.threads = threads.pool("otlp", 2);
+        this.timer = timer;
+        this.clock = clock;
+        nextWarningAt = clock.nanoTime();
+        sent = telemetry.counter(METRIC + "sent_total", "Pushes of clients that the endpoint has taken.");
+        var dropped = "Pushes of clients that are lost.";
+        overflowed = telemetry.counter(METRIC + "dropped_total", dropped, "reason", "queue_full");
+        refused = telemetry.counter(METRIC + "dropped_total", dropped, "reason", "refused");
+        failures = telemetry.counter(METRIC + "failed_requests_total", "Requests to the endpoint that failed.");
+        telemetry.gauge(METRIC + "queued_bytes", "The size of the pushes that wait.", this::queuedBytes);
+    }
+
+    /** Takes the body of an OTLP request. Never waits for the endpoint. */
+    public synchronized void offer(byte[] push) {
+        queue.addLast(push);
+        queuedBytes += push.length;
+        dropOldest();
+        if (!isDraining) {
+            isDraining = true;
+            run(this::drain);
+        }
+    }
+
+    synchronized long queuedBytes() {
+        return queuedBytes;
+    }
+
+    private void dropOldest() {
+        while (queuedBytes > MAX_QUEUED_BYTES && queue.size() > 1) {
+            queuedBytes -= queue.removeFirst().length;
+            overflowed.increment();
+        }
+    }
+
+    private synchronized void run(Runnable task) {
+        if (!isClosed) {
+            threads.execute(task);
+        }
+    }
+
+    private void drain() {
+        for (var batch = take(); !batch.isEmpty(); batch = take()) {
+            if (!send(batch)) {
+                putBack(batch);
+                long delayMs = pauseMs;
+                pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
+                later(delayMs, this::drain);
+                return;
+            }
+            pauseMs = FIRST_PAUSE_MS;
+        }
+    }
+
+    /** The timer may be closed once this object is. */
+    private synchronized Timer.Deadline later(long delayMs, Runnable task) {
+        return isClosed ? () -> true : timer.schedule(delayMs, () -> run(task));
+    }
+
+    private synchronized List<byte[]> take() {
+        var batch = new ArrayList<byte[]>();
+        int room = toSendAlone > 0 ? 0 : BATCH_BYTES;
+        while (!isClosed && !queue.isEmpty() && (batch.isEmpty() || queue.getFirst().length <= room)) {
+            var push = queue.removeFirst();
+            queuedBytes -= push.length;
+            room -= push.length;
+            batch.add(push);
+        }
+        isDraining = !batch.isEmpty();
+        return batch;
+    }
+
+    private synchronized void putBack(List<byte[]> batch) {
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            queue.addFirst(batch.get(i));
+            queuedBytes += batch.get(i).length;
+        }
+        dropOldest();
+    }
+
+    /** Returns false if the same pushes are to be sent again after a pause. */
+    private boolean send(List<byte[]> batch) {
+        int status;
+        try {
+            status = post(batch);
+        } catch (IOException e) {
+            failed("does not answer (" + e.getMessage() + "). The newest metrics are kept for it");
+            return false;
+        }
+        if (TEMPORARY.contains(status)) {
+            failed("responds with the HTTP status " + status + ". The newest metrics are kept for it");
+            return false;
+        }
+        toSendAlone = Math.max(0, toSendAlone - 1);
+        if (status / 100 == 2) {
+            sent.add(batch.size());
+        } else if (batch.size() > 1 && mayBeDueToOnePush(status)) {
+            // One client's damaged metrics must not take those of others with them.
+            failures.increment();
+            toSendAlone = batch.size();
+            putBack(batch);
+        } else {
+            failed("refuses metrics with the HTTP status " + status + ". They are dropped");
+            refused.add(batch.size());
+        }
+        return true;
+    }
+
+    private static boolean mayBeDueToOnePush(int status) {
+        return status == HttpURLConnection.HTTP_BAD_REQUEST || status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE;
+    }
+
+    private int post(List<byte[]> batch) throws IOException {
+        // Messages that follow each other are one message with the entries of all.
+        var body = new ByteArrayOutputStream();
+        batch.forEach(body::writeBytes);
+        // Sockets have no timeout for writing, and none for a whole response.
+        var deadline = later(TIMEOUT_MS, endpoint::abort);
+        try {
+            return endpoint.post(body.toByteArray());
+        } finally {
+            deadline.cancel();
+        }
+    }
+
+    private void failed(String what) {
+        failures.increment();
+        long now = clock.nanoTime();
+        if (now - nextWarningAt >= 0 && !isClosed()) {
+            nextWarningAt = now + WARNING_NANOS;
+            LOG.warn("The endpoint for client telemetry at {} {}.", endpoint, Escapes.name(what));
+        }
+    }
+
+    private synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Drops what is queued, because a broker must not wait for the endpoint to stop. */
+    @Override
+    public synchronized void close() {
+        run(endpoint::abort);
+        isClosed = true;
+        threads.shutdown();
+    }
+}

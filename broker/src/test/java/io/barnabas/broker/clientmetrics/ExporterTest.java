@@ -1,0 +1,174 @@
+package io.barnabas.broker.clientmetrics;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.ToIntFunction;
+
+import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.time.Timer;
+import io.barnabas.storage.runtime.Threads;
+import org.junit.jupiter.api.Test;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The queue for the endpoint. The test runs the exporter's tasks and timeouts itself. */
+class ExporterTest {
+    private static final int NO_RESPONSE = -1;
+
+    private final Telemetry telemetry = new Telemetry();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Queue<Timeout> timeouts = new ArrayDeque<>();
+    private final List<String> requests = new ArrayList<>();
+    private ToIntFunction<String> status = body -> 200;
+    private int aborts;
+    private final Exporter exporter =
+            new Exporter(new Scripted(), (name, count) -> new Pool(), this::schedule, () -> 0, telemetry);
+
+    private record Timeout(long delayMs, Runnable task) {}
+
+    @Test
+    void waitingPushesGoInOneRequestAndNotOnTheClientsThread() {
+        offer("a", "b", "c");
+        assertEquals(List.of(), requests);
+        runTasks();
+        offer("d");
+        runTasks();
+        assertEquals(List.of("abc", "d"), requests);
+        assertEquals(4, count("sent_total"));
+        assertEquals(List.of(), List.copyOf(timeouts));
+    }
+
+    @Test
+    void anAbsentEndpointIsTriedLessAndLessOftenAndGetsEverythingOnceItIsBack() {
+        status = body -> requests.size() % 2 == 0 ? 503 : NO_RESPONSE;
+        var pauses = new ArrayList<Long>();
+        try (var log = CapturedLog.of(Exporter.class.getName())) {
+            for (var push : List.of("a", "b", "c", "d", "e", "f", "g")) {
+                offer(push);
+                runTasks();
+                pauses.add(fireTimeout());
+            }
+            assertEquals(1, log.lines().size());
+        }
+        status = body -> 200;
+        runTasks();
+        assertEquals(List.of(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 30_000L, 30_000L), pauses);
+        assertEquals("abcdefg", requests.get(requests.size() - 1));
+        assertEquals(7, count("sent_total"));
+        assertEquals(7, count("failed_requests_total"));
+    }
+
+    @Test
+    void aFullQueueDropsTheOldestPushes() {
+        for (char name = 'a'; name <= 'f'; name++) {
+            offer(String.valueOf(name).repeat(Exporter.MAX_QUEUED_BYTES / 4));
+            assertTrue(exporter.queuedBytes() <= Exporter.MAX_QUEUED_BYTES);
+        }
+        runTasks();
+        assertEquals(
+                List.of('c', 'd', 'e', 'f'),
+                requests.stream().map(body -> body.charAt(0)).toList());
+        assertEquals(2, count("dropped_total", "reason", "queue_full"));
+        assertEquals(0, exporter.queuedBytes());
+    }
+
+    @Test
+    void aPushThatTheEndpointRefusesDoesNotTakeOthersWithIt() {
+        status = body -> body.contains("x") ? 400 : 200;
+        offer("a", "x", "b");
+        runTasks();
+        offer("c", "d");
+        runTasks();
+        assertEquals(List.of("axb", "a", "x", "b", "cd"), requests);
+        assertEquals(1, count("dropped_total", "reason", "refused"));
+    }
+
+    @Test
+    void aRequestThatTakesTooLongIsAborted() {
+        status = body -> {
+            assertEquals(Exporter.TIMEOUT_MS, fireTimeout());
+            runTasks();
+            return NO_RESPONSE;
+        };
+        offer("a");
+        runTasks();
+        assertEquals(1, aborts);
+        assertEquals(1, exporter.queuedBytes());
+    }
+
+    @Test
+    void closingAbortsTheRequestAndSendsNothingMore() {
+        offer("a");
+        exporter.close();
+        offer("b");
+        runTasks();
+        assertEquals(List.of(), requests);
+        assertEquals(1, aborts);
+    }
+
+    private void offer(String... pushes) {
+        for (var push : pushes) {
+            exporter.offer(push.getBytes(US_ASCII));
+        }
+    }
+
+    private void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    private Timer.Deadline schedule(long delayMs, Runnable task) {
+        var timeout = new Timeout(delayMs, task);
+        timeouts.add(timeout);
+        return () -> timeouts.remove(timeout);
+    }
+
+    private long fireTimeout() {
+        assertEquals(1, timeouts.size());
+        var timeout = timeouts.remove();
+        timeout.task().run();
+        return timeout.delayMs();
+    }
+
+    private long count(String name, String... labels) {
+        return telemetry.counter("barnabas_client_telemetry_" + name, "", labels).sum();
+    }
+
+    private final class Scripted implements Endpoint {
+        @Override
+        public int post(byte[] body) throws IOException {
+            var text = new String(body, US_ASCII);
+            requests.add(text);
+            int answer = status.applyAsInt(text);
+            if (answer == NO_RESPONSE) {
+                throw new IOException("no response");
+            }
+            return answer;
+        }
+
+        @Override
+        public void abort() {
+            aborts++;
+        }
+    }
+
+    private final class Pool implements Threads.Pool {
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+        }
+
+        @Override
+        public void shutdown() {}
+
+        @Override
+        public void close() {}
+    }
+}
