@@ -1,0 +1,29 @@
+package io.barnabas.broker.share.partition;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.wire.Chunk;
+import io.barnabas.protocol.wire.RecordBytes;
+import java.util.List;
+
+/**
+ * What a fetch gets from one share partition.
+ *
+ * @param records whole batches, from the first acquired offset to the last. They must be sent, or given to {@link
+ *     #drop}
+ */
+public record Delivery(ErrorCode error, List<Acquired> acquired, RecordBytes records) {
+    public static final Delivery NOTHING = failed(ErrorCode.NONE);
+
+    public static Delivery failed(ErrorCode error) {
+        return new Delivery(error, List.of(), RecordBytes.EMPTY);
+    }
+
+    /** Releases the files of records that are not sent. */
+    public static void drop(RecordBytes records) {
+        for (var chunk : records.chunks()) {
+            if (chunk instanceof Chunk.FileRange range) {
+                range.source().release();
+            }
+        }
+    }
+}

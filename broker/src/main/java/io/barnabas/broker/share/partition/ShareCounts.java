@@ -1,0 +1,48 @@
+package io.barnabas.broker.share.partition;
+
+import io.barnabas.broker.telemetry.Telemetry;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The counters of all share partitions of a broker. Any thread. */
+final class ShareCounts {
+    /** By the type of the acknowledgement, from {@link Acknowledgement#ACCEPT} on. */
+    private final List<LongAdder> acknowledged;
+
+    private final LongAdder expired;
+    private final LongAdder loads;
+    private final LongAdder loadMs;
+
+    ShareCounts(Telemetry telemetry) {
+        acknowledged = List.of("Accept", "Release", "Reject", "Renew").stream()
+                .map(type -> telemetry.counter(
+                        "kafka_server_sharegroupmetrics_recordacknowledgements_total",
+                        "Records that members of share groups have acknowledged",
+                        "ackType",
+                        type))
+                .toList();
+        expired = telemetry.counter(
+                "kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total", "Records whose lock has run out");
+        loads = telemetry.counter("barnabas_share_partition_loads_total", "Share partitions that were loaded");
+        loadMs = telemetry.counter(
+                "barnabas_share_partition_load_milliseconds_total", "How long share partitions took to load");
+    }
+
+    void acknowledged(List<Acknowledgement> acknowledgements, long startOffset) {
+        for (var one : acknowledgements) {
+            if (one.type() != Acknowledgement.GAP && one.lastOffset() >= startOffset) {
+                long records = one.lastOffset() - Math.max(startOffset, one.firstOffset()) + 1;
+                acknowledged.get(one.type() - Acknowledgement.ACCEPT).add(records);
+            }
+        }
+    }
+
+    void expired(long records) {
+        expired.add(records);
+    }
+
+    void loaded(long tookMs) {
+        loads.increment();
+        loadMs.add(tookMs);
+    }
+}

@@ -1,0 +1,454 @@
+package io.barnabas.broker.share.partition;
+
+import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.Waiters;
+import io.barnabas.broker.share.partition.SharePartitions.Surroundings;
+import io.barnabas.broker.share.state.ShareStates;
+import io.barnabas.broker.share.state.ShareStates.Outcome;
+import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.ErrorCode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One partition as one share group sees it, while this broker leads it. Any thread may call the public methods; they
+ * post to the partition's worker, which owns the {@link Window}. After each change the worker publishes the next free
+ * offset, so that a fetch passes over partitions without records on its own thread.
+ */
+public final class SharePartition {
+    private static final Logger LOG = LoggerFactory.getLogger(SharePartition.class);
+    private static final Outcome NOT_LEADER =
+            new Outcome(ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NOT_LEADER_OR_FOLLOWER.message());
+    private static final Outcome NOT_LOADED =
+            new Outcome(ErrorCode.INVALID_RECORD_STATE, "The locks of this partition were lost with its last leader.");
+
+    private final ShareKey key;
+    private final Partition partition;
+    private final Surroundings surroundings;
+    private final WaitingFetches fetches = new WaitingFetches();
+
+    /** Sessions that have entered, and for which the state is not yet known to be the stored one. */
+    private final AtomicInteger unverified = new AtomicInteger();
+
+    /** Guarded by this object. */
+    private int sessions;
+
+    private volatile ShareRules rules;
+    private volatile long nextOffset = Window.NEVER;
+    private volatile boolean isReady;
+    private volatile ShareSnapshot snapshot;
+
+    /** Null until it is unloaded. */
+    private volatile ErrorCode ending;
+
+    // The worker owns the rest.
+    private Waiters.Ticket ticket;
+    private int leaderEpoch;
+    private long loadBeganMs;
+    private Window window;
+    private StateWriter writer;
+    private Timer.Deadline alarm;
+    private long alarmMs = Window.NEVER;
+    private long retryMs = Window.NEVER;
+
+    /** The claims that wait while records are brought into the page cache. */
+    private List<Claim> cold = List.of();
+
+    SharePartition(ShareKey key, Partition partition, Surroundings surroundings) {
+        this.key = key;
+        this.partition = partition;
+        this.surroundings = surroundings;
+        this.rules = surroundings.rules().apply(key.groupId());
+    }
+
+    public Partition partition() {
+        return partition;
+    }
+
+    /** Null while it is in use. Afterwards the error for fetches, or NONE if they should just load it again. */
+    public ErrorCode ending() {
+        return ending;
+    }
+
+    /** Whether it waits for the share coordinator before it hands out records. */
+    public boolean isPreparing() {
+        return ending == null && (!isReady || unverified.get() > 0);
+    }
+
+    /** Whether a {@link #claim} is worth its while. */
+    public boolean mayHaveRecords() {
+        return nextOffset < Deliveries.limit(partition.log().view(), rules) && unverified.get() == 0;
+    }
+
+    /** Estimates how many bytes could be acquired, from the mean size of the log's records. */
+    public long availableBytes() {
+        var view = partition.log().view();
+        double offsets = Math.max(0, Deliveries.limit(view, rules) - nextOffset);
+        long stored = Math.max(1, view.logEndOffset() - view.segment(0).baseOffset());
+        return (long) (offsets * view.sizeBytes() / stored);
+    }
+
+    /** Wakes the fetch when there may be records, or this share partition ends. It must look again after this call. */
+    public void await(WaitingFetches.Fetch fetch) {
+        fetches.add(fetch);
+    }
+
+    public void stopAwaiting(WaitingFetches.Fetch fetch) {
+        fetches.remove(fetch);
+        wakeOldest();
+    }
+
+    /** Applies the configs that a request has found. */
+    public void follow(ShareRules current) {
+        if (!current.equals(rules)) {
+            rules = current;
+            post(() -> {});
+        }
+    }
+
+    /** Acquires records. */
+    public void claim(Claim claim) {
+        partition.worker().execute(() -> serve(claim, 0, 0));
+    }
+
+    /** Takes back records that were acquired but not sent. */
+    public void giveBack(String memberId, List<Acquired> acquired) {
+        post(() -> window.unlock(memberId, acquired));
+    }
+
+    /** Ends all locks of a member. */
+    public void releaseAll(String memberId) {
+        post(() -> window.releaseAll(memberId, rules, nowMs()));
+    }
+
+    /**
+     * Applies all acknowledgements or none.
+     *
+     * @param answer called once, on the worker; without an error only after the commit
+     */
+    public void acknowledge(String memberId, List<Acknowledgement> acknowledgements, Consumer<Outcome> answer) {
+        partition.worker().execute(() -> {
+            if (!leads() || window == null) {
+                answer.accept(ending == null ? NOT_LOADED : NOT_LEADER);
+                return;
+            }
+            var now = rules;
+            var outcome = window.check(memberId, acknowledgements, now);
+            boolean needsWrite = false;
+            if (outcome.error() == ErrorCode.NONE) {
+                surroundings.counts().acknowledged(acknowledgements, window.start());
+                needsWrite = window.acknowledge(acknowledgements, now, nowMs());
+            }
+            if (needsWrite) {
+                writer.afterNextWrite(answer);
+            } else {
+                answer.accept(outcome);
+            }
+            settle();
+        });
+    }
+
+    /** Counts a session; false if it is too late for that. */
+    boolean enter() {
+        synchronized (this) {
+            if (ending != null) {
+                return false;
+            }
+            sessions++;
+        }
+        unverified.incrementAndGet();
+        partition.worker().execute(this::loadOrVerify);
+        return true;
+    }
+
+    /** A session no longer uses this share partition. */
+    public void leave() {
+        synchronized (this) {
+            sessions--;
+        }
+        post(() -> {});
+    }
+
+    ShareSnapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Changes the window on the worker, if it is loaded. */
+    private void post(Runnable change) {
+        partition.worker().execute(() -> {
+            if (leads() && window != null) {
+                change.run();
+                settle();
+            }
+        });
+    }
+
+    private void loadOrVerify() {
+        if (ticket == null) {
+            leaderEpoch = partition.leadership().epoch();
+            loadBeganMs = nowMs();
+            ticket = partition.waiters().add((written, committed, stable) -> logChanged());
+            load();
+        }
+        if (window == null || !leads()) {
+            verified();
+            return;
+        }
+        // Nobody tells a leader when offsets are altered or deleted. That needs an empty group, so it always happens
+        // before a new session.
+        long storedStart = window.storedStart();
+        var unused = surroundings
+                .states()
+                .summary(key)
+                .thenAcceptAsync(
+                        stored -> {
+                            if (stored.error() == ErrorCode.NONE
+                                    && (stored.stateEpoch() != writer.stateEpoch()
+                                            || stored.startOffset() < storedStart
+                                            || stored.leaderEpoch() > leaderEpoch)) {
+                                unload(ErrorCode.NONE);
+                            }
+                            verified();
+                        },
+                        partition.worker());
+    }
+
+    private void verified() {
+        if (unverified.decrementAndGet() == 0 && isReady) {
+            fetches.wakeAll();
+        }
+    }
+
+    private void load() {
+        if (leads() && !unloadsUnused()) {
+            var unused = surroundings.states().read(key, leaderEpoch).thenAcceptAsync(this::loaded, partition.worker());
+        }
+    }
+
+    private void loaded(ShareStates.State stored) {
+        if (stored.error() == ErrorCode.COORDINATOR_NOT_AVAILABLE) {
+            // Clients give up at this error, so their fetches wait instead.
+            ringAt(nowMs() + StateWriter.RETRY_MS);
+        } else if (stored.error() != ErrorCode.NONE) {
+            LOG.debug("The share partition {} cannot be loaded: {}", key, stored.message());
+            unload(StateWriter.forClient(stored.error()));
+        } else if (stored.startOffset() >= 0) {
+            begin(stored, stored.startOffset());
+        } else {
+            var unused = StartOffsets.choose(partition, rules.offsetReset(), surroundings.disks())
+                    .whenCompleteAsync(
+                            (start, failure) -> {
+                                if (failure == null) {
+                                    begin(stored, start);
+                                } else {
+                                    LOG.debug("The share partition {} finds no start offset", key, failure);
+                                    unload(ErrorCode.KAFKA_STORAGE_ERROR);
+                                }
+                            },
+                            partition.worker());
+        }
+    }
+
+    private void begin(ShareStates.State stored, long start) {
+        window = new Window(stored.startOffset(), start, stored.batches(), rules);
+        writer = new StateWriter(key, stored.stateEpoch(), window, surroundings, partition.worker(), this::written);
+        surroundings.counts().loaded(nowMs() - loadBeganMs);
+        settle();
+    }
+
+    private void written(ErrorCode error) {
+        switch (error) {
+            case NONE -> retryMs = Window.NEVER;
+            case FENCED_STATE_EPOCH -> unload(ErrorCode.NONE);
+            case FENCED_LEADER_EPOCH, UNKNOWN_TOPIC_OR_PARTITION, INVALID_REQUEST ->
+                unload(StateWriter.forClient(error));
+            default -> {
+                retryMs = nowMs() + StateWriter.RETRY_MS;
+                surroundings.counts().expired(window.expire(rules, nowMs()));
+            }
+        }
+        settle();
+    }
+
+    /** Called on the worker, while the partition's waiters are locked. */
+    private void logChanged() {
+        var leadership = partition.leadership();
+        if (!leadership.local()
+                || leadership.epoch() != leaderEpoch
+                || (window != null && partition.log().view().logStartOffset() > window.start())) {
+            post(() -> {});
+        } else {
+            wakeOldest();
+        }
+    }
+
+    /** Unloads this share partition if another broker leads, or may have led since it was loaded. */
+    private boolean leads() {
+        if (ending == null && ticket != null) {
+            var leadership = partition.leadership();
+            if (!leadership.local()) {
+                unload(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            } else if (leadership.epoch() > leaderEpoch + 1) {
+                unload(ErrorCode.NONE);
+            } else {
+                leaderEpoch = leadership.epoch();
+            }
+        }
+        return ending == null;
+    }
+
+    /** Serves a claim. The records between the two offsets have just been brought into the page cache. */
+    private void serve(Claim claim, long warmFrom, long warmTo) {
+        var delivery = Delivery.NOTHING;
+        try {
+            if (leads() && window != null && !claim.isAbandoned()) {
+                var now = rules;
+                var view = partition.log().view();
+                window.startAtLeastAt(view.logStartOffset());
+                long offset = window.nextOffset(now);
+                boolean isWarm = partition.pageCache().expectsHit(view, offset, partition.clock().nanoTime())
+                        || (offset >= warmFrom && offset < warmTo);
+                if (offset < Deliveries.limit(view, now)) {
+                    if (!isWarm) {
+                        awaitDisk(claim, offset);
+                        return;
+                    }
+                    delivery = Deliveries.acquire(partition, window, claim.demand(), now, nowMs());
+                }
+                settle();
+            }
+        } catch (RuntimeException e) {
+            LOG.error("A fetch from the share partition {} failed unexpectedly", key, e);
+            Delivery.drop(delivery.records());
+            delivery = Delivery.failed(ErrorCode.UNKNOWN_SERVER_ERROR);
+        }
+        claim.deliver(delivery);
+    }
+
+    private void awaitDisk(Claim claim, long offset) {
+        if (cold.isEmpty()) {
+            surroundings.disks().threads(partition.log().directory()).execute(() -> warm(offset));
+            cold = new ArrayList<>();
+        }
+        cold.add(claim);
+    }
+
+    /** Runs on a thread that may wait for the disk. */
+    private void warm(long offset) {
+        Consumer<Claim> next;
+        try {
+            long upTo = Deliveries.warm(partition, offset, surroundings.disks());
+            next = claim -> serve(claim, offset, upTo);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Offset {} of {} cannot be read", offset, partition, e);
+            next = claim -> claim.deliver(Delivery.failed(Deliveries.errorOf(e)));
+        }
+        var step = next;
+        partition.worker().execute(() -> {
+            var claims = cold;
+            cold = List.of();
+            claims.forEach(step);
+        });
+    }
+
+    /** Does what a change of the window calls for. */
+    private void settle() {
+        if (!leads()) {
+            return;
+        }
+        var now = rules;
+        long nowMs = nowMs();
+        window.startAtLeastAt(partition.log().view().logStartOffset());
+        writer.write(leaderEpoch, now, retryMs != Window.NEVER);
+        long dueMs = Math.min(window.nextDeadlineMs(), retryMs);
+        if (dueMs == Window.NEVER && !writer.isWriting() && unloadsUnused()) {
+            return;
+        }
+        ringAt(dueMs);
+        snapshot = window.snapshot(key, partition.clock().nowMs() - nowMs);
+        nextOffset = window.nextOffset(now);
+        if (!isReady && window.storedStart() >= 0) {
+            isReady = true;
+            fetches.wakeAll();
+        } else {
+            wakeOldest();
+        }
+    }
+
+    private void wakeOldest() {
+        if (!fetches.isEmpty() && mayHaveRecords()) {
+            fetches.wakeOldest();
+        }
+    }
+
+    /** An alarm that is too early stays, because most locks end long before their deadline. */
+    private void ringAt(long dueMs) {
+        if (dueMs < alarmMs && ending == null) {
+            if (alarm != null) {
+                alarm.cancel();
+            }
+            alarmMs = dueMs;
+            alarm = surroundings.timer().schedule(Math.max(1, dueMs - nowMs()), () -> partition
+                    .worker()
+                    .execute(() -> ring(dueMs)));
+        }
+    }
+
+    private void ring(long dueMs) {
+        if (dueMs != alarmMs || !leads()) {
+            return;
+        }
+        alarmMs = Window.NEVER;
+        rules = surroundings.rules().apply(key.groupId());
+        if (window == null) {
+            load();
+            return;
+        }
+        if (retryMs <= nowMs()) {
+            retryMs = Window.NEVER;
+        }
+        surroundings.counts().expired(window.expire(rules, nowMs()));
+        settle();
+    }
+
+    private boolean unloadsUnused() {
+        synchronized (this) {
+            if (sessions > 0) {
+                return false;
+            }
+            ending = ErrorCode.NONE;
+        }
+        cleanUp();
+        return true;
+    }
+
+    private void unload(ErrorCode error) {
+        if (ending == null) {
+            ending = error;
+            cleanUp();
+        }
+    }
+
+    private void cleanUp() {
+        nextOffset = Window.NEVER;
+        surroundings.loaded().remove(key, this);
+        ticket.cancel();
+        if (alarm != null) {
+            alarm.cancel();
+        }
+        if (writer != null) {
+            writer.abandon(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        }
+        fetches.wakeAll();
+    }
+
+    private long nowMs() {
+        return Math.floorDiv(partition.clock().nanoTime(), 1_000_000);
+    }
+}

@@ -1,0 +1,127 @@
+package io.barnabas.broker.share.partition;
+
+import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.broker.share.partition.SharePartitions.Surroundings;
+import io.barnabas.broker.share.state.ShareStates.Outcome;
+import io.barnabas.protocol.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Stores the changes of one {@link Window} and writes its dead letters, one write of each kind at a time.
+ * Acknowledgements that arrive meanwhile share the next write. Used on the partition's worker.
+ */
+final class StateWriter {
+    static final long RETRY_MS = 1_000;
+
+    private final ShareKey key;
+    private final int stateEpoch;
+    private final Window window;
+    private final Surroundings surroundings;
+    private final Executor worker;
+    private final Consumer<ErrorCode> whenWritten;
+    private List<Consumer<Outcome>> waiting = new ArrayList<>();
+    private boolean writesState;
+    private boolean writesLetters;
+
+    /**
+     * Creates a writer.
+     *
+     * @param whenWritten gets the result of each write, before the acknowledgements in it are answered
+     */
+    StateWriter(
+            ShareKey key,
+            int stateEpoch,
+            Window window,
+            Surroundings surroundings,
+            Executor worker,
+            Consumer<ErrorCode> whenWritten) {
+        this.key = key;
+        this.stateEpoch = stateEpoch;
+        this.window = window;
+        this.surroundings = surroundings;
+        this.worker = worker;
+        this.whenWritten = whenWritten;
+    }
+
+    int stateEpoch() {
+        return stateEpoch;
+    }
+
+    boolean isWriting() {
+        return writesState || writesLetters;
+    }
+
+    /** Answers an acknowledgement when the next write has ended. */
+    void afterNextWrite(Consumer<Outcome> answer) {
+        waiting.add(answer);
+    }
+
+    /**
+     * Begins the writes that are due.
+     *
+     * @param pauses whether a write has just failed, so that only an acknowledgement is worth another
+     */
+    void write(int leaderEpoch, ShareRules rules, boolean pauses) {
+        if (!writesLetters) {
+            writeLetters(rules);
+        }
+        if (writesState || (waiting.isEmpty() && (pauses || !window.hasChanges()))) {
+            return;
+        }
+        writesState = true;
+        var answers = waiting;
+        waiting = new ArrayList<>();
+        var unused = surroundings
+                .states()
+                .write(key, window.beginWrite(stateEpoch, leaderEpoch))
+                .thenAcceptAsync(outcome -> written(outcome, answers), worker);
+    }
+
+    private void written(Outcome outcome, List<Consumer<Outcome>> answers) {
+        writesState = false;
+        window.endWrite(outcome.error() == ErrorCode.NONE);
+        whenWritten.accept(outcome.error());
+        var told = outcome.error() == ErrorCode.NONE ? outcome : new Outcome(forClient(outcome.error()), outcome.message());
+        answers.forEach(answer -> answer.accept(told));
+    }
+
+    private void writeLetters(ShareRules rules) {
+        var due = window.beginLetters();
+        if (due.isEmpty()) {
+            return;
+        }
+        if (!rules.hasDeadLetters()) {
+            window.endLetters();
+            return;
+        }
+        writesLetters = true;
+        var unused = surroundings
+                .letters()
+                .write(key, due)
+                .thenRunAsync(
+                        () -> {
+                            writesLetters = false;
+                            window.endLetters();
+                            whenWritten.accept(ErrorCode.NONE);
+                        },
+                        worker);
+    }
+
+    /** Refuses the acknowledgements whose write has not begun. */
+    void abandon(ErrorCode error) {
+        waiting.forEach(answer -> answer.accept(new Outcome(error, error.message())));
+        waiting.clear();
+    }
+
+    /** What a client is told about an error of the share coordinator. */
+    static ErrorCode forClient(ErrorCode error) {
+        return switch (error) {
+            case COORDINATOR_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION -> error;
+            case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> ErrorCode.NOT_LEADER_OR_FOLLOWER;
+            default -> ErrorCode.UNKNOWN_SERVER_ERROR;
+        };
+    }
+}
