@@ -1,0 +1,322 @@
+package io.barnabas.broker.handler.share;
+
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.share.partition.Claim;
+import io.barnabas.broker.share.partition.Delivery;
+import io.barnabas.broker.share.partition.Demand;
+import io.barnabas.broker.share.partition.ShareRules;
+import io.barnabas.broker.share.partition.WaitingFetches;
+import io.barnabas.broker.share.session.ShareSession;
+import io.barnabas.broker.share.session.ShareSessions;
+import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ShareFetchRequest;
+import io.barnabas.protocol.message.ShareFetchResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One ShareFetch request in progress, on its connection's thread. Its acknowledgements are committed first, because
+ * they may make room. Then it passes over its partitions, and asks those that have records until it is full. If it finds
+ * none it waits, without a thread and without data.
+ */
+final class ShareFetchCall implements WaitingFetches.Fetch {
+    private static final byte RECORD_LIMIT_MODE = 1;
+
+    /** How much longer than it asked for a request waits for a share partition that is being loaded. */
+    private static final long LOADING_GRACE_MS = 1_000;
+
+    private final ShareRequests requests;
+    private final RequestContext context;
+    private final ShareSession session;
+    private final Acknowledgements acknowledgements;
+    private final ShareRules rules;
+    private final int epoch;
+    private final int maxWaitMs;
+    private final int minBytes;
+    private final int batchSize;
+    private final boolean isExact;
+    private final boolean onlyAcknowledges;
+    private final List<ShareTarget> targets = new ArrayList<>();
+    private final CompletableFuture<ShareFetchResponse> answer = new CompletableFuture<>();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private long leftRecords;
+    private long leftBytes;
+    private Wait wait;
+    private Timer.Deadline deadline;
+
+    /** Whether it has records or an error that the client should have at once. */
+    private boolean hasNews;
+
+    private boolean hasRecords;
+    private boolean isPassing;
+    private boolean isParked;
+    private boolean isEnded;
+
+    private enum Wait {
+        FOR_RECORDS,
+        FOR_LOADING,
+        OVER
+    }
+
+    ShareFetchCall(
+            ShareRequests requests,
+            RequestContext context,
+            ShareFetchRequest request,
+            ShareSession session,
+            Acknowledgements acknowledgements,
+            int maxBytes) {
+        this.requests = requests;
+        this.context = context;
+        this.session = session;
+        this.acknowledgements = acknowledgements;
+        rules = requests.shares().rules(session.groupId());
+        epoch = request.shareSessionEpoch();
+        maxWaitMs = request.maxWaitMs();
+        minBytes = Math.min(request.minBytes(), maxBytes);
+        batchSize = request.batchSize();
+        isExact = request.shareAcquireMode() == RECORD_LIMIT_MODE;
+        onlyAcknowledges = request.isRenewAck() || epoch == ShareSessions.CLOSING;
+        leftRecords = request.maxRecords();
+        leftBytes = maxBytes;
+        wait = maxWaitMs > 0 ? Wait.FOR_RECORDS : Wait.FOR_LOADING;
+    }
+
+    CompletionStage<ShareFetchResponse> start() {
+        if (acknowledgements.hasAny()) {
+            acknowledgements.apply(requests, context, session, () -> runStep(this::fetch));
+        } else {
+            runStep(this::fetch);
+        }
+        return answer;
+    }
+
+    /** Runs a step. If it throws, the request fails with the exception; otherwise the client would get no response. */
+    private void runStep(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error e) {
+            end();
+            targets.forEach(target -> target.giveBack(session.memberId()));
+            answer.completeExceptionally(e);
+        }
+    }
+
+    private void post(Runnable step) {
+        context.thread().execute(() -> runStep(step));
+    }
+
+    private void fetch() {
+        if (epoch == ShareSessions.CLOSING) {
+            requests.sessions().close(session);
+        }
+        if (!onlyAcknowledges) {
+            for (var entry : session.nextOrder()) {
+                var target = new ShareTarget(entry);
+                targets.add(target);
+                resolve(target);
+            }
+        }
+        if (leftRecords <= 0 || leftBytes <= 0) {
+            respond();
+        } else {
+            pass();
+        }
+    }
+
+    private void resolve(ShareTarget target) {
+        target.resolve(requests, context, session);
+        if (target.share != null) {
+            target.share.follow(rules);
+            if (isParked) {
+                target.share.await(this);
+            }
+        }
+    }
+
+    private void pass() {
+        if (!isPassing && !isEnded) {
+            isPassing = true;
+            passOn(hasEnoughBytes() ? 0 : targets.size());
+        }
+    }
+
+    private void passOn(int from) {
+        for (int i = from; i < targets.size() && leftRecords > 0 && leftBytes > 0; i++) {
+            var share = targets.get(i).share;
+            if (share != null && share.mayHaveRecords()) {
+                share.claim(new ClaimOf(i));
+                return;
+            }
+        }
+        isPassing = false;
+        respondOrWait();
+    }
+
+    private final class ClaimOf implements Claim {
+        private final int index;
+        private final Demand demand =
+                new Demand(session.memberId(), (int) leftRecords, isExact, batchSize, (int) leftBytes, !hasRecords);
+
+        ClaimOf(int index) {
+            this.index = index;
+        }
+
+        @Override
+        public Demand demand() {
+            return demand;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return session.isEnded();
+        }
+
+        @Override
+        public void deliver(Delivery delivery) {
+            post(() -> received(index, delivery));
+        }
+    }
+
+    private void received(int index, Delivery delivery) {
+        targets.get(index).delivery = delivery;
+        for (var acquired : delivery.acquired()) {
+            leftRecords -= acquired.size();
+            hasRecords = true;
+        }
+        leftBytes -= delivery.records().sizeBytes();
+        hasNews |= hasRecords || delivery.error() != ErrorCode.NONE;
+        passOn(index + 1);
+    }
+
+    /** Acquiring cannot wait for more, so {@code MinBytes} is compared with an estimate beforehand. */
+    private boolean hasEnoughBytes() {
+        if (minBytes <= 1 || wait != Wait.FOR_RECORDS) {
+            return true;
+        }
+        long bytes = 0;
+        for (var target : targets) {
+            bytes += target.share == null ? 0 : target.share.availableBytes();
+        }
+        return bytes >= minBytes;
+    }
+
+    private void respondOrWait() {
+        if (hasNews || session.isEnded()) {
+            respond();
+            return;
+        }
+        boolean wasParked = isParked;
+        park();
+        // Only now, so that no change falls between looking and waiting.
+        boolean isServed = false;
+        boolean isPreparing = false;
+        boolean mayFind = false;
+        for (var target : targets) {
+            if (target.share != null && target.share.ending() != null) {
+                replace(target);
+            }
+            if (target.share != null) {
+                isServed = true;
+                isPreparing |= target.share.isPreparing();
+                mayFind |= target.share.mayHaveRecords();
+            }
+        }
+        boolean mayWait = wait == Wait.FOR_RECORDS || (wait == Wait.FOR_LOADING && (isPreparing || mayFind));
+        if (hasNews || !isServed || !mayWait) {
+            respond();
+            return;
+        }
+        if (!wasParked) {
+            schedule(wait == Wait.FOR_RECORDS ? maxWaitMs : LOADING_GRACE_MS);
+            // The client may have asked for a wait of days.
+            context.connection().whenClosed(this, () -> post(this::respondEmpty));
+        }
+        if (mayFind && hasEnoughBytes()) {
+            wake();
+        }
+    }
+
+    private void park() {
+        if (!isParked) {
+            isParked = true;
+            for (var target : targets) {
+                if (target.share != null) {
+                    target.share.await(this);
+                }
+            }
+        }
+    }
+
+    /** Deals with a share partition that was unloaded. */
+    private void replace(ShareTarget target) {
+        var ending = target.share.ending();
+        target.share.stopAwaiting(this);
+        if (ending == ErrorCode.NONE) {
+            resolve(target);
+        } else {
+            target.share = null;
+            target.delivery = Delivery.failed(ending);
+        }
+        hasNews |= target.share == null;
+    }
+
+    private void schedule(long delayMs) {
+        deadline = requests.timer().schedule(delayMs, () -> post(this::expire));
+    }
+
+    private void expire() {
+        if (isEnded) {
+            return;
+        }
+        wait = wait == Wait.FOR_RECORDS ? Wait.FOR_LOADING : Wait.OVER;
+        pass();
+        if (!isEnded && wait == Wait.FOR_LOADING) {
+            schedule(LOADING_GRACE_MS);
+        }
+    }
+
+    private void respondEmpty() {
+        hasNews = true;
+        if (!isPassing && !isEnded) {
+            respond();
+        }
+    }
+
+    @Override
+    public boolean wake() {
+        if (isWoken.compareAndSet(false, true)) {
+            post(() -> {
+                isWoken.set(false);
+                pass();
+            });
+        }
+        return minBytes <= 1;
+    }
+
+    private void respond() {
+        end();
+        var response = new ShareFetchAnswer(requests.cluster(), context, session, rules.lockMs())
+                .of(targets, acknowledgements, epoch == ShareSessions.OPENING);
+        answer.complete(response);
+    }
+
+    private void end() {
+        if (isEnded) {
+            return;
+        }
+        isEnded = true;
+        if (deadline != null) {
+            deadline.cancel();
+            context.connection().whenClosed(this, null);
+        }
+        for (var target : targets) {
+            if (isParked && target.share != null) {
+                target.share.stopAwaiting(this);
+            }
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.barnabas.broker.handler.share;
+
+import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.Cost;
+import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.share.partition.Delivery;
+import io.barnabas.broker.share.session.PartitionId;
+import io.barnabas.broker.share.session.ShareSession;
+import io.barnabas.broker.share.session.ShareSessions;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ShareFetchRequest;
+import io.barnabas.protocol.message.ShareFetchResponse;
+import io.barnabas.protocol.wire.ApiMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * API 78 · ShareFetch · v1–2.
+ *
+ * <p>v2 can limit the records exactly (KIP-1206) and renew locks (KIP-1222). As in Kafka, the leader checks neither
+ * that the member belongs to the group, nor that the partitions are assigned to it.
+ */
+public final class ShareFetchHandler implements Handler<ShareFetchRequest> {
+    /** A refusal for lack of room is held back, so that the client does not spin; but not for days. */
+    private static final int MAX_REFUSAL_DELAY_MS = 30_000;
+
+    private final ShareRequests requests;
+    private final int maxBytes;
+
+    /**
+     * Creates the handler.
+     *
+     * @param maxBytes {@code fetch.max.bytes}: the largest response, unless its first batch alone is larger
+     */
+    public ShareFetchHandler(ShareRequests requests, int maxBytes) {
+        this.requests = requests;
+        this.maxBytes = maxBytes;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.SHARE_FETCH;
+    }
+
+    @Override
+    public Declaration declaration() {
+        return new Declaration(Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
+    }
+
+    @Override
+    public CompletionStage<ShareFetchResponse> handle(RequestContext context, ShareFetchRequest request) {
+        var error = requests.check(context, request.groupId(), request.memberId());
+        if (error != ErrorCode.NONE) {
+            return refuse(context, request, error);
+        }
+        boolean opens = request.shareSessionEpoch() == ShareSessions.OPENING;
+        var acknowledgements = acknowledgementsOf(request);
+        if ((request.isRenewAck() && hasLimits(request)) || (opens && acknowledgements.hasAny())) {
+            return refuse(context, request, ErrorCode.INVALID_REQUEST);
+        }
+        var sessions = requests.sessions();
+        var found = opens
+                ? sessions.open(request.groupId(), request.memberId(), acknowledgements.ids())
+                : sessions.next(
+                        request.groupId(),
+                        request.memberId(),
+                        request.shareSessionEpoch(),
+                        acknowledgements.ids(),
+                        forgotten(request));
+        if (found.session() == null) {
+            return refuse(context, request, found.error());
+        }
+        if (opens) {
+            tie(found.session(), context.connection());
+        }
+        int most = Math.min(
+                Math.min(request.maxBytes(), maxBytes),
+                context.connection().quotas().maxFetchBytes(context));
+        return new ShareFetchCall(requests, context, request, found.session(), acknowledgements, most).start();
+    }
+
+    private static boolean hasLimits(ShareFetchRequest request) {
+        return request.maxBytes() != 0
+                || request.minBytes() != 0
+                || request.maxRecords() != 0
+                || request.maxWaitMs() != 0;
+    }
+
+    /** A session ends with the connection that opened it. */
+    private void tie(ShareSession session, Connection connection) {
+        connection.whenClosed(session, () -> requests.sessions().close(session));
+        session.whenEnded(() -> connection.thread().execute(() -> connection.whenClosed(session, null)));
+    }
+
+    private static Acknowledgements acknowledgementsOf(ShareFetchRequest request) {
+        var acknowledgements = new Acknowledgements(request.isRenewAck());
+        for (var topic : request.topics()) {
+            for (var partition : topic.partitions()) {
+                var own = acknowledgements.of(new PartitionId(topic.topicId(), partition.partitionIndex()));
+                for (var batch : partition.acknowledgementBatches()) {
+                    own.add(batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes());
+                }
+            }
+        }
+        return acknowledgements;
+    }
+
+    private static List<PartitionId> forgotten(ShareFetchRequest request) {
+        var forgotten = new ArrayList<PartitionId>();
+        for (var topic : request.forgottenTopicsData()) {
+            topic.partitions().forEach(index -> forgotten.add(new PartitionId(topic.topicId(), index)));
+        }
+        return forgotten;
+    }
+
+    private CompletionStage<ShareFetchResponse> refuse(
+            RequestContext context, ShareFetchRequest request, ErrorCode error) {
+        var refusal = failure(context, request, error);
+        if (error != ErrorCode.SHARE_SESSION_LIMIT_REACHED || request.maxWaitMs() <= 0) {
+            return CompletableFuture.completedFuture(refusal);
+        }
+        var later = new CompletableFuture<ShareFetchResponse>();
+        requests.timer()
+                .schedule(
+                        Math.min(request.maxWaitMs(), MAX_REFUSAL_DELAY_MS),
+                        () -> context.thread().execute(() -> later.complete(refusal)));
+        return later;
+    }
+
+    @Override
+    public String topicName(Uuid topicId) {
+        return requests.cluster().topicName(topicId);
+    }
+
+    @Override
+    public ShareFetchResponse failure(RequestContext context, ShareFetchRequest request, ErrorCode error) {
+        return new ShareFetchResponse().errorCode(error.code());
+    }
+
+    @Override
+    public void discard(ApiMessage response) {
+        for (var topic : ((ShareFetchResponse) response).responses()) {
+            topic.partitions().forEach(partition -> Delivery.drop(partition.records()));
+        }
+    }
+}
