@@ -54,6 +54,7 @@ final class ReplicasPart {
     private final Cluster cluster;
     private final DirectoryAssignments assignments;
     private final Moves moves;
+    private final ColdReads coldReads;
     /** Null if the cleaner is switched off. */
     private final Compaction compaction;
 
@@ -96,11 +97,16 @@ final class ReplicasPart {
         compaction = config.booleanValue("log.cleaner.enable")
                 ? started.add(new Compaction(logs, partitions, context.nodeConfig()))
                 : null;
+        coldReads = ColdReads.of(logs.directories(), environment::diskThreads, environment.clock());
         started.add(new Maintenance(logs, partitions, maintenancePeriods(), timer, environment.threads()));
     }
 
     Partitions partitions() {
         return partitions;
+    }
+
+    ColdReads coldReads() {
+        return coldReads;
     }
 
     /** The metadata that the partitions have applied. */
@@ -137,7 +143,7 @@ final class ReplicasPart {
                         leaderThrottle,
                         timer,
                         clock,
-                        ColdReads.of(logs.directories(), environment::diskThreads, clock),
+                        coldReads,
                         config.fetchMaxBytes()),
                 new ListOffsetsHandler(partitions, cluster, readers),
                 new CompactionProgressHandler(partitions),

@@ -71,7 +71,8 @@ public final class ClientMeter implements ClientQuotas {
         if (ms <= 0) {
             return null;
         }
-        var type = context.api() == ApiKey.FETCH ? QuotaType.FETCH : QuotaType.MUTATION;
+        boolean isFetch = context.api() == ApiKey.FETCH || context.api() == ApiKey.SHARE_FETCH;
+        var type = isFetch ? QuotaType.FETCH : QuotaType.MUTATION;
         var share = share(type, context);
         return share == null ? pause(ms, type, context, Double.POSITIVE_INFINITY) : begin(ms, type, context, share);
     }

@@ -69,7 +69,7 @@ public final class Access {
         if (!isPerResource) {
             return handler.handle(context, request);
         }
-        var check = new ResponseCheck(context, authorizer.snapshot());
+        var check = new ResponseCheck(context, authorizer.snapshot(), handler::topicName);
         return handler.handle(context, request).thenApply(response -> {
             if (response != null && !check.passes(handler.api(), request, response)) {
                 handler.discard(response);

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -81,6 +82,11 @@ public interface Handler<Q extends ApiMessage> {
 
     /** A second name under which the request is counted in the metrics, as in Kafka; null if there is none. */
     default String alsoCountedAs(Q request) {
+        return null;
+    }
+
+    /** For an API whose responses have only the ids of topics: the name for {@link ResponseCheck}; null if unknown. */
+    default String topicName(Uuid topicId) {
         return null;
     }
 

@@ -16,10 +16,12 @@ import static io.barnabas.broker.request.ResourceType.TOPIC;
 import static io.barnabas.broker.request.ResourceType.TRANSACTIONAL_ID;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest;
 import io.barnabas.protocol.message.AddPartitionsToTxnResponse;
 import io.barnabas.protocol.message.AlterConfigsResponse;
@@ -55,6 +57,10 @@ import io.barnabas.protocol.message.OffsetFetchRequest;
 import io.barnabas.protocol.message.OffsetFetchResponse;
 import io.barnabas.protocol.message.OffsetForLeaderEpochResponse;
 import io.barnabas.protocol.message.ProduceResponse;
+import io.barnabas.protocol.message.ShareAcknowledgeRequest;
+import io.barnabas.protocol.message.ShareAcknowledgeResponse;
+import io.barnabas.protocol.message.ShareFetchRequest;
+import io.barnabas.protocol.message.ShareFetchResponse;
 import io.barnabas.protocol.message.TxnOffsetCommitResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -74,9 +80,11 @@ final class ResponseCheck {
 
     private final RequestContext context;
     private final Authorizer atStart;
+    private final Function<Uuid, String> topicNames;
 
     /** @param atStart the ACLs when the request began. They count too, because a right may be withdrawn meanwhile */
-    ResponseCheck(RequestContext context, Authorizer atStart) {
+    ResponseCheck(RequestContext context, Authorizer atStart, Function<Uuid, String> topicNames) {
+        this.topicNames = topicNames;
         this.context = context;
         this.atStart = atStart;
     }
@@ -85,6 +93,8 @@ final class ResponseCheck {
         return switch (api) {
             case PRODUCE -> passes((ProduceResponse) response);
             case FETCH -> passes((FetchRequest) request, (FetchResponse) response);
+            case SHARE_FETCH -> passes((ShareFetchRequest) request, (ShareFetchResponse) response);
+            case SHARE_ACKNOWLEDGE -> passes((ShareAcknowledgeRequest) request, (ShareAcknowledgeResponse) response);
             case LIST_OFFSETS -> passes((ListOffsetsResponse) response);
             case OFFSET_FOR_LEADER_EPOCH -> passes((OffsetForLeaderEpochResponse) response);
             case DELETE_RECORDS -> passes((DeleteRecordsResponse) response);
@@ -138,6 +148,29 @@ final class ResponseCheck {
                         response.responses(),
                         topic -> (!isFollower && may(READ, TOPIC, topic.topic()))
                                 || all(topic.partitions(), partition -> failed(partition.errorCode())));
+    }
+
+    private boolean passes(ShareFetchRequest request, ShareFetchResponse response) {
+        return all(
+                response.responses(),
+                topic -> mayShare(request.groupId(), topic.topicId())
+                        || all(
+                                topic.partitions(),
+                                partition -> partition.records().sizeBytes() == 0
+                                        && (failed(partition.errorCode()) || failed(partition.acknowledgeErrorCode()))));
+    }
+
+    private boolean passes(ShareAcknowledgeRequest request, ShareAcknowledgeResponse response) {
+        return all(
+                response.responses(),
+                topic -> mayShare(request.groupId(), topic.topicId())
+                        || all(topic.partitions(), partition -> failed(partition.errorCode())));
+    }
+
+    /** A topic that was deleted during the request has no name left to check. */
+    private boolean mayShare(String groupId, Uuid topicId) {
+        var topic = topicNames.apply(topicId);
+        return may(READ, GROUP, groupId) && (topic == null || may(READ, TOPIC, topic));
     }
 
     private boolean passes(ListOffsetsResponse response) {

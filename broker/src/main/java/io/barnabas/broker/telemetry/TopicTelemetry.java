@@ -15,6 +15,10 @@ public final class TopicTelemetry {
         FETCH_REQUESTS("totalfetchrequests"),
         FAILED_PRODUCE_REQUESTS("failedproducerequests"),
         FAILED_FETCH_REQUESTS("failedfetchrequests"),
+        SHARE_FETCH_REQUESTS("totalsharefetchrequests"),
+        FAILED_SHARE_FETCH_REQUESTS("failedsharefetchrequests"),
+        SHARE_ACKNOWLEDGEMENTS("totalshareacknowledgementrequests"),
+        FAILED_SHARE_ACKNOWLEDGEMENTS("failedshareacknowledgementrequests"),
         REPLICATION_BYTES_IN("replicationbytesin"),
         REPLICATION_BYTES_OUT("replicationbytesout"),
         NO_KEY_IN_COMPACTED("nokeycompactedtopicrecords"),
@@ -67,6 +71,19 @@ public final class TopicTelemetry {
     public void fetchFailed() {
         add(Count.FETCH_REQUESTS, 1);
         add(Count.FAILED_FETCH_REQUESTS, 1);
+    }
+
+    /** Counts one partition of a ShareFetch request. */
+    public void shareFetched(long sizeBytes, boolean failed) {
+        add(Count.BYTES_OUT, sizeBytes);
+        add(Count.SHARE_FETCH_REQUESTS, 1);
+        add(Count.FAILED_SHARE_FETCH_REQUESTS, failed ? 1 : 0);
+    }
+
+    /** Counts the acknowledgements of one request for one partition. */
+    public void shareAcknowledged(boolean failed) {
+        add(Count.SHARE_ACKNOWLEDGEMENTS, 1);
+        add(Count.FAILED_SHARE_ACKNOWLEDGEMENTS, failed ? 1 : 0);
     }
 
     public void replicatedIn(long sizeBytes) {

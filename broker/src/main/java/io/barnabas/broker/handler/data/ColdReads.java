@@ -89,7 +89,8 @@ public final class ColdReads {
         }
     }
 
-    Executor threads(LogDirectory directory) {
+    /** The threads that may wait for this directory. */
+    public Executor threads(LogDirectory directory) {
         return readers.apply(directory);
     }
 
@@ -127,9 +128,7 @@ public final class ColdReads {
             return fetched.sizeBytes();
         }
         long startedNs = clock.nanoTime();
-        if (nowhere != null) {
-            warm(range);
-        }
+        warm(range);
         long nowNs = clock.nanoTime();
         if (cachedBytes > 0 && nowNs - startedNs <= mostNs + CACHED_NS_PER_KIB * (range.sizeBytes() >> 10)) {
             fetched.partition().pageCache().found(offset, log.view().offsetAfter(offset, cachedBytes), nowNs);
@@ -143,7 +142,11 @@ public final class ColdReads {
                 && !old.isCached(range.sizeBytes());
     }
 
-    private void warm(Chunk.FileRange range) {
+    /** Brings a range into the page cache. Waits for the disk. */
+    public void warm(Chunk.FileRange range) {
+        if (nowhere == null) {
+            return;
+        }
         try {
             long sent = 0;
             while (sent < range.sizeBytes()) {

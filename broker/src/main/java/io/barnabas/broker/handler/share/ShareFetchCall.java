@@ -300,7 +300,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
     private void respond() {
         end();
         var response = new ShareFetchAnswer(requests.cluster(), context, session, rules.lockMs())
-                .of(targets, acknowledgements, epoch == ShareSessions.OPENING);
+                .of(targets, acknowledgements);
         answer.complete(response);
     }
 

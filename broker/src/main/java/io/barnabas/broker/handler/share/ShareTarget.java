@@ -1,5 +1,6 @@
 package io.barnabas.broker.handler.share;
 
+import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.partition.Delivery;
 import io.barnabas.broker.share.partition.SharePartition;
@@ -13,6 +14,9 @@ final class ShareTarget {
 
     /** Null if the topic is unknown. */
     TopicPartition name;
+
+    /** Null if this broker has no replica, or the client may not read it. */
+    Partition partition;
 
     /** Null if the partition cannot be served. */
     SharePartition share;
@@ -30,7 +34,7 @@ final class ShareTarget {
         name = topic == null ? null : new TopicPartition(topic, entry.id().index());
         var error = name == null ? ErrorCode.UNKNOWN_TOPIC_ID : requests.check(context, name);
         if (error == ErrorCode.NONE) {
-            var partition = requests.partitions().find(name);
+            partition = requests.partitions().find(name);
             if (requests.partitions().isOffline(name)) {
                 error = ErrorCode.KAFKA_STORAGE_ERROR;
             } else if (partition == null

@@ -371,7 +371,7 @@ public final class SharePartition {
             return;
         }
         ringAt(dueMs);
-        snapshot = window.snapshot(key, partition.clock().nowMs() - nowMs);
+        snapshot = window.snapshot(key, now, partition.clock().nowMs() - nowMs);
         nextOffset = window.nextOffset(now);
         if (!isReady && window.storedStart() >= 0) {
             isReady = true;

@@ -369,7 +369,7 @@ final class Window {
      *
      * @param toWallMs what turns a time of this class into the time of day
      */
-    ShareSnapshot snapshot(ShareKey key, long toWallMs) {
+    ShareSnapshot snapshot(ShareKey key, ShareRules rules, long toWallMs) {
         long inFlight = 0;
         long redeliveries = 0;
         for (var range : ranges) {
@@ -380,9 +380,17 @@ final class Window {
             }
         }
         var first = rangeAt(start);
-        return first != null && first.state == State.ACQUIRED
-                ? new ShareSnapshot(key, start, end, inFlight, redeliveries, first.member, first.acquiredMs + toWallMs)
-                : new ShareSnapshot(key, start, end, inFlight, redeliveries, null, -1);
+        boolean isBlocked = first != null && first.state == State.ACQUIRED;
+        return new ShareSnapshot(
+                key,
+                start,
+                end,
+                inFlight,
+                redeliveries,
+                end - start >= rules.maxLocks(),
+                first == null ? 0 : first.deliveries,
+                isBlocked ? first.member : null,
+                isBlocked ? first.acquiredMs + toWallMs : -1);
     }
 
     /** The ranges that cover exactly these offsets, without those below the start. */
