@@ -39,6 +39,7 @@ final class BrokerHandlers {
             GroupsPart groups,
             TransactionsPart transactions,
             SharePart share,
+            ShareFetchPart shareFetch,
             AutoTopics autoTopics,
             StartedParts parts,
             Authorizer authorizer) {
@@ -52,6 +53,7 @@ final class BrokerHandlers {
         handlers.addAll(groups.handlers(transactions.coordinator(), transactions.verifier(), autoTopics));
         handlers.addAll(transactions.handlers());
         handlers.addAll(share.handlers());
+        handlers.addAll(shareFetch.handlers());
         handlers.addAll(groups.shareHandlers());
         handlers.add(new MetadataHandler(cluster, autoTopics, timer));
         handlers.add(

@@ -68,6 +68,7 @@ public final class BrokerServer implements AutoCloseable {
     private volatile BrokerLifecycle lifecycle;
     private ReplicasPart replicas;
     private SharePart share;
+    private ShareFetchPart shareFetch;
     private GroupsPart groups;
     private TransactionsPart transactions;
     private FullDisks fullDisks;
@@ -149,6 +150,7 @@ public final class BrokerServer implements AutoCloseable {
         replicas = new ReplicasPart(context, identity.clusterId(), logs, parts);
         var autoTopics = new AutoTopics(new Forwarding(controller, cluster(), timer), config, clock);
         share = new SharePart(context, replicas, autoTopics);
+        shareFetch = new ShareFetchPart(context, replicas, share.states(), share.deadLetters());
         groups = new GroupsPart(context, replicas, share.states());
         transactions = new TransactionsPart(context, replicas, groups.coordinator());
         fullDisks = new FullDisks(
@@ -159,7 +161,7 @@ public final class BrokerServer implements AutoCloseable {
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
                 readers);
-        handlers = BrokerHandlers.forClients(context, replicas, groups, transactions, share, autoTopics, parts, authorizer);
+        handlers = BrokerHandlers.forClients(context, replicas, groups, transactions, share, shareFetch, autoTopics, parts, authorizer);
         logs.checkSpace();
         missing = MissingReplicas.among(metadata.image(), config.nodeId(), logs);
         missing.markOffline(logs, partitions());
@@ -264,6 +266,7 @@ public final class BrokerServer implements AutoCloseable {
         groups.registerMetrics();
         transactions.registerMetrics();
         share.registerMetrics();
+        shareFetch.registerMetrics();
         var pages = new WebPageEntrance(
                 new GroupPages(groups.coordinator()),
                 () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));

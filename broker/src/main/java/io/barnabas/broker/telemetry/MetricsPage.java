@@ -197,7 +197,9 @@ final class MetricsPage {
                 for (var topic : topics) {
                     var value = topic.value(count);
                     total += value;
-                    samples.add(new Sample(name, List.of("topic"), List.of(topic.topic()), value));
+                    if (value > 0 || !count.isOfShareGroups()) {
+                        samples.add(new Sample(name, List.of("topic"), List.of(topic.topic()), value));
+                    }
                 }
                 samples.add(0, new Sample(name, List.of(), List.of(), total));
                 families.add(family(

@@ -31,6 +31,11 @@ public final class TopicTelemetry {
             this.name = "kafka_server_brokertopicmetrics_" + name;
         }
 
+        /** Most topics have no share group, so they get such a series only when it has counted. */
+        boolean isOfShareGroups() {
+            return name.contains("share");
+        }
+
         String metricName() {
             return name;
         }

@@ -1,0 +1,467 @@
+package io.barnabas.broker.handler.share;
+
+import static io.barnabas.broker.handler.share.ShareMember.FOR_EVER_MS;
+import static io.barnabas.broker.handler.share.ShareMember.acknowledging;
+import static io.barnabas.broker.handler.share.ShareMember.acquired;
+import static io.barnabas.broker.share.partition.Acknowledgement.ACCEPT;
+import static io.barnabas.broker.share.partition.Acknowledgement.GAP;
+import static io.barnabas.broker.share.partition.Acknowledgement.RELEASE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.barnabas.broker.testing.Batches;
+import io.barnabas.broker.testing.RawClient;
+import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.CreateTopicsRequest;
+import io.barnabas.protocol.message.CreateTopicsResponse;
+import io.barnabas.protocol.message.DeleteRecordsRequest;
+import io.barnabas.protocol.message.DeleteRecordsResponse;
+import io.barnabas.protocol.message.DeleteTopicsRequest;
+import io.barnabas.protocol.message.DeleteTopicsResponse;
+import io.barnabas.protocol.message.FindCoordinatorRequest;
+import io.barnabas.protocol.message.FindCoordinatorResponse;
+import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
+import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+import io.barnabas.protocol.message.InitializeShareGroupStateRequest;
+import io.barnabas.protocol.message.InitializeShareGroupStateResponse;
+import io.barnabas.protocol.message.ProduceRequest;
+import io.barnabas.protocol.message.ProduceResponse;
+import io.barnabas.protocol.message.ReadShareGroupStateSummaryRequest;
+import io.barnabas.protocol.message.ReadShareGroupStateSummaryResponse;
+import io.barnabas.protocol.wire.RecordBytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** ShareFetch and ShareAcknowledge on a running broker. Each test has a topic and a group with its own name. */
+@Timeout(60)
+class ShareFetchIT {
+    private static final byte GROUP_CONFIGS = 32;
+    private static final byte SHARE_KEY = 2;
+
+    @TempDir
+    static Path logDir;
+
+    private static TestBroker broker;
+
+    private final List<ShareMember> members = new ArrayList<>();
+    private RawClient admin;
+    private String name;
+    private Uuid topicId;
+    private int stateEpoch;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = TestBroker.start(
+                logDir,
+                Map.of(
+                        "share.coordinator.state.topic.num.partitions", "1",
+                        "share.coordinator.state.topic.replication.factor", "1",
+                        "share.coordinator.state.topic.min.isr", "1",
+                        "transaction.state.log.num.partitions", "1",
+                        "group.share.min.record.lock.duration.ms", "1000"));
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    @BeforeEach
+    void createTopic(TestInfo test) throws Exception {
+        admin = new RawClient(broker.port());
+        name = test.getTestMethod().orElseThrow().getName();
+        var request = new CreateTopicsRequest().timeoutMs(30_000);
+        request.topics()
+                .add(new CreateTopicsRequest.CreatableTopic()
+                        .name(name)
+                        .numPartitions(1)
+                        .replicationFactor((short) 1));
+        topicId = admin.call(request, 7, CreateTopicsResponse.class)
+                .topics()
+                .get(0)
+                .topicId();
+        var find = new FindCoordinatorRequest().keyType(SHARE_KEY).coordinatorKeys(List.of(name + ":" + topicId + ":0"));
+        await(() -> admin.call(find, 6, FindCoordinatorResponse.class)
+                        .coordinators()
+                        .get(0)
+                        .errorCode()
+                == 0);
+        startAt(0);
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (var member : members) {
+            member.close();
+        }
+        admin.close();
+    }
+
+    @Test
+    void aConfirmedAcceptanceSurvivesARestartAndLocksDoNot() throws Exception {
+        produce(10, 10, 10);
+        var member = member("a");
+        assertEquals("0-19x1", member.fetch(15));
+        assertEquals(ErrorCode.NONE, member.acknowledge(5, 14, ACCEPT));
+        stop();
+        start();
+        assertEquals("0-4x1 15-29x1", member("b").fetch(100));
+    }
+
+    @Test
+    void goodRecordsArriveAfterMoreAbortedOnesThanTheWindowHolds() throws Exception {
+        configure("share.isolation.level", "read_committed");
+        try (var producer = transactional()) {
+            producer.beginTransaction();
+            for (int i = 0; i < 5000; i++) {
+                var unused = producer.send(new ProducerRecord<>(name, "aborted"));
+            }
+            producer.flush();
+            producer.abortTransaction();
+        }
+        produce(10);
+        assertEquals("5000-5010x1", member("a").fetch(500));
+    }
+
+    @Test
+    void theStartMovesPastAMarkerThatComesAlone() throws Exception {
+        var member = member("a");
+        try (var producer = transactional()) {
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(name, "one")).get();
+            assertEquals("0-0x1", member.fetch(500));
+            assertEquals(ErrorCode.NONE, member.acknowledge(0, 0, ACCEPT));
+            producer.commitTransaction();
+        }
+        assertEquals("1-1x1", member.fetch(500));
+        assertEquals(ErrorCode.NONE, member.acknowledge(1, 1, GAP));
+        assertEquals(2, storedStart());
+    }
+
+    @Test
+    void anOpenTransactionHoldsBackAGroupThatReadsCommitted() throws Exception {
+        configure("share.isolation.level", "read_committed");
+        var member = member("a");
+        try (var producer = transactional()) {
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(name, "one")).get();
+            assertEquals("", member.poll());
+            member.send(member.request(500, FOR_EVER_MS));
+            producer.commitTransaction();
+        }
+        assertEquals("0-1x1", acquired(member.receive()));
+    }
+
+    @Test
+    void latestSkipsNothingThatIsProducedWhileTheMemberIsAway() throws Exception {
+        produce(10);
+        startAt(-1);
+        try (var member = member("a")) {
+            assertEquals("", member.poll());
+            await(() -> storedStart() == 10);
+        }
+        produce(5);
+        assertEquals("10-14x1", member("a").fetch(500));
+    }
+
+    @Test
+    void aReleaseWakesTheFetchOfAnotherMember() throws Exception {
+        produce(10);
+        var holder = member("a");
+        var other = member("b");
+        assertEquals("0-9x1", holder.fetch(500));
+        assertEquals("", other.poll());
+        other.send(other.request(500, FOR_EVER_MS));
+        assertEquals(ErrorCode.NONE, holder.acknowledge(0, 9, RELEASE));
+        assertEquals("0-9x2", acquired(other.receive()));
+    }
+
+    @Test
+    void aLockThatRunsOutWakesAFetch() throws Exception {
+        configure("share.record.lock.duration.ms", "1000");
+        produce(10);
+        var holder = member("a");
+        assertEquals("0-9x1", holder.fetch(500));
+        assertEquals("0-9x2", member("b").fetch(500));
+    }
+
+    @Test
+    void byDurationBeginsAtTheEndOfAnEmptyPartition() throws Exception {
+        configure("share.auto.offset.reset", "by_duration:PT1H");
+        startAt(-1);
+        var member = member("a");
+        assertEquals("", member.poll());
+        await(() -> storedStart() == 0);
+        produce(3);
+        assertEquals("0-2x1", member.fetch(500));
+    }
+
+    @Test
+    void earliestBeginsAtTheStartOfTheLog() throws Exception {
+        configure("share.auto.offset.reset", "earliest");
+        produce(10);
+        deleteRecords(4);
+        startAt(-1);
+        assertEquals("4-9x1", member("a").fetch(500));
+    }
+
+    @Test
+    void deletedRecordsOfABatchAreNotAcquired() throws Exception {
+        produce(10, 10, 10);
+        var member = member("a");
+        assertEquals("0-9x1", member.fetch(10));
+        deleteRecords(25);
+        assertEquals("25-29x1", member.fetch(10));
+        assertEquals(ErrorCode.NONE, member.acknowledge(0, 9, RELEASE));
+        assertEquals("", member.poll());
+    }
+
+    @Test
+    void aFetchWaitsWhileTheStartIsBeyondTheEndOfTheLog() throws Exception {
+        startAt(15);
+        var member = member("a");
+        assertEquals("", member.poll());
+        member.send(member.request(500, FOR_EVER_MS));
+        produce(10, 10);
+        assertEquals("15-19x1", acquired(member.receive()));
+    }
+
+    @Test
+    void aFetchGetsRecordsAtOnceIfItsOwnAcknowledgementsOpenAFullWindow() throws Exception {
+        configure("share.partition.max.record.locks", "100");
+        produce(100, 100);
+        var member = member("a");
+        assertEquals("0-99x1", member.fetch(500));
+        assertEquals("", member.poll());
+        assertEquals("100-199x1", acquired(member.call(acknowledging(member.request(500, 0), 0, 99, ACCEPT))));
+    }
+
+    @Test
+    void eachWaitingFetchGetsOneOfTheNewRecords() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            var member = member("m" + i);
+            assertEquals("", member.poll());
+            member.send(member.request(1, FOR_EVER_MS).shareAcquireMode((byte) 1));
+        }
+        produce(20);
+        var taken = new HashSet<String>();
+        for (var member : members) {
+            assertTrue(taken.add(acquired(member.receive())), taken::toString);
+        }
+        assertTrue(taken.containsAll(List.of("0-0x1", "19-19x1")), taken::toString);
+    }
+
+    @Test
+    void longPollsWhoseClientsHaveGoneTakeNoRecords() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            try (var member = member("m" + i)) {
+                assertEquals("", member.poll());
+                member.send(member.request(1, FOR_EVER_MS));
+            }
+            try (var probe = member("m" + i)) {
+                await(() -> probe.call(probe.request(0, 0).shareSessionEpoch(99))
+                                .errorCode()
+                        == ErrorCode.SHARE_SESSION_NOT_FOUND.code());
+            }
+        }
+        produce(10);
+        assertEquals("0-9x1", member("a").fetch(500));
+    }
+
+    @Test
+    void closingTheConnectionReleasesTheRecords() throws Exception {
+        produce(10);
+        try (var member = member("a")) {
+            assertEquals("0-9x1", member.fetch(500));
+        }
+        assertEquals("0-9x2", member("b").fetch(500));
+    }
+
+    @Test
+    void aReopenedSessionOutlivesItsOldConnectionWithItsLocks() throws Exception {
+        produce(10, 10);
+        var old = member("a");
+        assertEquals("0-9x1", old.fetch(10));
+        assertEquals("10-19x1", acquired(old.call(old.request(10, FOR_EVER_MS).memberId("witness").shareSessionEpoch(0))));
+        var reopened = member("a");
+        assertEquals("", reopened.poll());
+        old.close();
+        assertEquals("10-19x2", reopened.fetch(500));
+        assertEquals(ErrorCode.NONE, reopened.acknowledge(0, 19, ACCEPT));
+    }
+
+    @Test
+    void theLastRequestReleasesWhatItDoesNotAcknowledge() throws Exception {
+        produce(10);
+        var member = member("a");
+        assertEquals("0-9x1", member.fetch(500));
+        assertEquals(ErrorCode.NONE, member.acknowledge(-1, 0, 3, ACCEPT));
+        assertEquals("4-9x2", member("b").fetch(500));
+    }
+
+    @Test
+    void aNewSessionSeesAlteredOffsetsAlthoughAnOldOneIsStillOpen() throws Exception {
+        produce(10);
+        var old = member("a");
+        assertEquals("0-9x1", old.fetch(500));
+        assertEquals(ErrorCode.NONE, old.acknowledge(0, 9, ACCEPT));
+        startAt(3);
+        assertEquals("3-9x1", member("b").fetch(500));
+    }
+
+    @Test
+    void anAcknowledgementFromBeforeAlteredOffsetsIsRefused() throws Exception {
+        produce(10);
+        var member = member("a");
+        assertEquals("0-9x1", member.fetch(500));
+        startAt(3);
+        assertEquals(ErrorCode.NOT_LEADER_OR_FOLLOWER, member.acknowledge(0, 9, ACCEPT));
+        assertEquals("3-9x1", member.fetch(500));
+    }
+
+    @Test
+    void aFetchWaitsForItsMinimumOfBytes() throws Exception {
+        var member = member("a");
+        assertEquals("", member.poll());
+        produce(1);
+        member.send(member.request(5000, FOR_EVER_MS).minBytes(2_000));
+        produce(1, 1000);
+        assertEquals("0-1001x1", acquired(member.receive()));
+    }
+
+    @Test
+    void aResponseHasOnlyTheBatchesOfItsRecords() throws Exception {
+        produce(10, 20, 30);
+        startAt(12);
+        var member = member("a");
+        var response = member.call(member.request(3, FOR_EVER_MS).shareAcquireMode((byte) 1));
+        assertEquals("12-14x1", acquired(response));
+        var records = response.responses().get(0).partitions().get(0).records();
+        assertEquals(10, records.buffer().getLong());
+        assertEquals(batch(20).sizeBytes(), records.sizeBytes());
+    }
+
+    @Test
+    void deletingTheTopicEndsAWaitingFetch() throws Exception {
+        var member = member("a");
+        assertEquals("", member.poll());
+        member.send(member.request(500, FOR_EVER_MS));
+        admin.call(new DeleteTopicsRequest().timeoutMs(30_000).topicNames(List.of(name)), 5, DeleteTopicsResponse.class);
+        var error = ErrorCode.of(
+                member.receive().responses().get(0).partitions().get(0).errorCode());
+        assertTrue(error == ErrorCode.NOT_LEADER_OR_FOLLOWER || error == ErrorCode.UNKNOWN_TOPIC_ID, error::toString);
+    }
+
+    private ShareMember member(String id) throws IOException {
+        var member = new ShareMember(broker.port(), name, id, topicId);
+        members.add(member);
+        return member;
+    }
+
+    private KafkaProducer<String, String> transactional() {
+        var settings = new Properties();
+        settings.putAll(broker.clientSettings());
+        settings.put("transactional.id", name);
+        var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        producer.initTransactions();
+        return producer;
+    }
+
+    private static RecordBytes batch(int records) {
+        return RecordBytes.of(Batches.of(Collections.nCopies(records, "value").toArray(String[]::new)));
+    }
+
+    private void produce(int... batchSizes) throws IOException {
+        for (int size : batchSizes) {
+            var topic = new ProduceRequest.TopicProduceData().name(name);
+            topic.partitionData().add(new ProduceRequest.PartitionProduceData().records(batch(size)));
+            var request = new ProduceRequest().acks((short) -1).timeoutMs(30_000);
+            request.topicData().add(topic);
+            var response = admin.call(request, 9, ProduceResponse.class);
+            assertEquals(
+                    0, response.responses().get(0).partitionResponses().get(0).errorCode());
+        }
+    }
+
+    private void deleteRecords(long offset) throws IOException {
+        var topic = new DeleteRecordsRequest.DeleteRecordsTopic().name(name);
+        topic.partitions().add(new DeleteRecordsRequest.DeleteRecordsPartition().offset(offset));
+        var request = new DeleteRecordsRequest().timeoutMs(30_000).topics(List.of(topic));
+        var response = admin.call(request, 2, DeleteRecordsResponse.class);
+        assertEquals(offset, response.topics().get(0).partitions().get(0).lowWatermark());
+    }
+
+    private void configure(String key, String value) throws IOException {
+        var resource = new IncrementalAlterConfigsRequest.AlterConfigsResource()
+                .resourceType(GROUP_CONFIGS)
+                .resourceName(name);
+        resource.configs()
+                .add(new IncrementalAlterConfigsRequest.AlterableConfig()
+                        .name(key)
+                        .value(value));
+        var request = new IncrementalAlterConfigsRequest().resources(List.of(resource));
+        var result = admin.call(request, 1, IncrementalAlterConfigsResponse.class)
+                .responses()
+                .get(0);
+        assertEquals(0, result.errorCode(), result.errorMessage());
+    }
+
+    /** Replaces the stored state, as the group coordinator does for a new partition or altered offsets. */
+    private void startAt(long offset) throws Exception {
+        var topic = new InitializeShareGroupStateRequest.InitializeStateData().topicId(topicId);
+        topic.partitions()
+                .add(new InitializeShareGroupStateRequest.PartitionData()
+                        .stateEpoch(++stateEpoch)
+                        .startOffset(offset));
+        var request = new InitializeShareGroupStateRequest().groupId(name).topics(List.of(topic));
+        await(() -> admin.call(request, 0, InitializeShareGroupStateResponse.class)
+                        .results()
+                        .get(0)
+                        .partitions()
+                        .get(0)
+                        .errorCode()
+                == 0);
+    }
+
+    private long storedStart() throws IOException {
+        var topic = new ReadShareGroupStateSummaryRequest.ReadStateSummaryData().topicId(topicId);
+        topic.partitions().add(new ReadShareGroupStateSummaryRequest.PartitionData());
+        var request = new ReadShareGroupStateSummaryRequest().groupId(name).topics(List.of(topic));
+        return admin.call(request, 1, ReadShareGroupStateSummaryResponse.class)
+                .results()
+                .get(0)
+                .partitions()
+                .get(0)
+                .startOffset();
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!condition.call()) {
+            assertTrue(System.nanoTime() < deadline, "The condition was not reached");
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+}
