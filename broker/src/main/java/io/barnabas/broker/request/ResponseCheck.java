@@ -61,6 +61,9 @@ import io.barnabas.protocol.message.ShareAcknowledgeRequest;
 import io.barnabas.protocol.message.ShareAcknowledgeResponse;
 import io.barnabas.protocol.message.ShareFetchRequest;
 import io.barnabas.protocol.message.ShareFetchResponse;
+import io.barnabas.protocol.message.StreamsGroupDescribeResponse;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
 import io.barnabas.protocol.message.TxnOffsetCommitResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -123,6 +126,9 @@ final class ResponseCheck {
                     DESCRIBE_SHARE_GROUP_OFFSETS,
                     ALTER_SHARE_GROUP_OFFSETS,
                     DELETE_SHARE_GROUP_OFFSETS -> new ShareGroupCheck(this::may).passes(request, response);
+            case STREAMS_GROUP_HEARTBEAT ->
+                passes((StreamsGroupHeartbeatRequest) request, (StreamsGroupHeartbeatResponse) response);
+            case STREAMS_GROUP_DESCRIBE -> passes((StreamsGroupDescribeResponse) response);
             case INIT_PRODUCER_ID -> passes((InitProducerIdRequest) request, (InitProducerIdResponse) response);
             case ADD_PARTITIONS_TO_TXN ->
                 passes((AddPartitionsToTxnRequest) request, (AddPartitionsToTxnResponse) response);
@@ -325,6 +331,31 @@ final class ResponseCheck {
                                         group.members(),
                                         member -> isVisible.test(member.assignment())
                                                 && isVisible.test(member.targetAssignment())))
+                        || failed(group.errorCode()));
+    }
+
+    private boolean passes(StreamsGroupHeartbeatRequest request, StreamsGroupHeartbeatResponse response) {
+        Predicate<String> isVisible = topic -> may(DESCRIBE, TOPIC, topic);
+        return request.topology() == null
+                || failed(response.errorCode())
+                || all(
+                        request.topology().subtopologies(),
+                        one -> all(one.sourceTopics(), isVisible)
+                                && all(one.repartitionSinkTopics(), isVisible)
+                                && all(one.repartitionSourceTopics(), topic -> isVisible.test(topic.name()))
+                                && all(one.stateChangelogTopics(), topic -> isVisible.test(topic.name())));
+    }
+
+    private boolean passes(StreamsGroupDescribeResponse response) {
+        Predicate<String> isVisible = topic -> may(DESCRIBE, TOPIC, topic);
+        Predicate<StreamsGroupDescribeResponse.Subtopology> hidesNothing = one -> all(one.sourceTopics(), isVisible)
+                && all(one.repartitionSinkTopics(), isVisible)
+                && all(one.repartitionSourceTopics(), topic -> isVisible.test(topic.name()))
+                && all(one.stateChangelogTopics(), topic -> isVisible.test(topic.name()));
+        return all(
+                response.groups(),
+                group -> (may(DESCRIBE, GROUP, group.groupId())
+                                && (group.topology() == null || all(group.topology().subtopologies(), hidesNothing)))
                         || failed(group.errorCode()));
     }
 

@@ -43,7 +43,7 @@ public final class GroupHandlers {
                 new ConsumerGroupDescribeHandler(coordinator));
     }
 
-    static Caller caller(RequestContext context) {
+    public static Caller caller(RequestContext context) {
         return new Caller(
                 context.apiVersion(),
                 context.clientId() == null ? "" : context.clientId(),
@@ -52,7 +52,7 @@ public final class GroupHandlers {
     }
 
     /** Completes with the results of all futures, in the same order. */
-    static <R> CompletableFuture<List<R>> inOrder(Collection<CompletableFuture<R>> futures) {
+    public static <R> CompletableFuture<List<R>> inOrder(Collection<CompletableFuture<R>> futures) {
         return CompletableFuture.allOf(futures.toArray(new CompletableFuture<?>[0]))
                 .thenApply(done -> {
                     var results = new ArrayList<R>(futures.size());

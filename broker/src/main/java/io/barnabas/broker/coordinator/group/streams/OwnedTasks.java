@@ -1,0 +1,54 @@
+package io.barnabas.broker.coordinator.group.streams;
+
+import io.barnabas.broker.coordinator.group.streams.tasks.Role;
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskIds;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/** The tasks that a member says it runs. A heartbeat leaves them out if they have not changed. */
+final class OwnedTasks {
+    private final StreamsGroupHeartbeatRequest request;
+
+    /** Precondition: the request has all three lists of tasks, or none. */
+    OwnedTasks(StreamsGroupHeartbeatRequest request) {
+        this.request = request;
+    }
+
+    private boolean areKnown() {
+        return request.activeTasks() != null;
+    }
+
+    /** Whether the member may still run one of these tasks in its role. */
+    boolean mayInclude(Map<Task, Role> tasks) {
+        return !areKnown() || find((task, role) -> tasks.get(task) == role).isPresent();
+    }
+
+    /** Whether the member certainly runs nothing but these tasks in their roles. */
+    boolean areWithin(Map<Task, Role> tasks) {
+        return areKnown() && find((task, role) -> tasks.get(task) != role).isEmpty();
+    }
+
+    Optional<Task> find(BiPredicate<Task, Role> test) {
+        return !areKnown()
+                ? Optional.empty()
+                : find(request.activeTasks(), Role.ACTIVE, test)
+                        .or(() -> find(request.standbyTasks(), Role.STANDBY, test))
+                        .or(() -> find(request.warmupTasks(), Role.WARMUP, test));
+    }
+
+    private static Optional<Task> find(List<TaskIds> owned, Role role, BiPredicate<Task, Role> test) {
+        for (var ids : owned) {
+            for (int partition : ids.partitions()) {
+                var task = new Task(ids.subtopologyId(), partition);
+                if (test.test(task, role)) {
+                    return Optional.of(task);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}

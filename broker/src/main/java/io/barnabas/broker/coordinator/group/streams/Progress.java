@@ -1,0 +1,129 @@
+package io.barnabas.broker.coordinator.group.streams;
+
+import io.barnabas.broker.coordinator.group.streams.tasks.Role;
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue.TaskIds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * How far a member has come on its way to its target assignment. The maps never change.
+ *
+ * @param assigned the tasks that the member has been told to run
+ * @param revoking the tasks that it has been told to give up, and may still run
+ * @param since for each active task in either map, the member epoch in which it got the task
+ */
+record Progress(
+        int epoch,
+        int previousEpoch,
+        Stage stage,
+        Map<Task, Role> assigned,
+        Map<Task, Role> revoking,
+        Map<Task, Integer> since) {
+    /** The epoch of a static member that has left, but will return. */
+    static final int AWAY = -2;
+
+    static final Progress NONE = new Progress(0, 0, Stage.STABLE, Map.of(), Map.of(), Map.of());
+
+    /** What the member waits for. */
+    enum Stage {
+        STABLE(1),
+        /** It must give up tasks first. */
+        UNREVOKED(2),
+        /** Other members must give up tasks first. */
+        UNRELEASED(3),
+        /** The record has a state that only a newer release knows. */
+        UNKNOWN(127);
+
+        private final byte code;
+
+        Stage(int code) {
+            this.code = (byte) code;
+        }
+
+        static Stage of(byte code) {
+            return Stream.of(values()).filter(stage -> stage.code == code).findAny().orElse(UNKNOWN);
+        }
+    }
+
+    static Progress of(StreamsGroupCurrentMemberAssignmentValue value) {
+        var assigned = new HashMap<Task, Role>();
+        var revoking = new HashMap<Task, Role>();
+        read(value.warmupTasks(), Role.WARMUP, assigned);
+        read(value.standbyTasks(), Role.STANDBY, assigned);
+        read(value.activeTasks(), Role.ACTIVE, assigned);
+        read(value.warmupTasksPendingRevocation(), Role.WARMUP, revoking);
+        read(value.standbyTasksPendingRevocation(), Role.STANDBY, revoking);
+        read(value.activeTasksPendingRevocation(), Role.ACTIVE, revoking);
+        var since = new HashMap<Task, Integer>();
+        readEpochs(value.activeTasks(), value.memberEpoch(), since);
+        readEpochs(value.activeTasksPendingRevocation(), value.memberEpoch(), since);
+        return new Progress(
+                value.memberEpoch(), value.previousMemberEpoch(), Stage.of(value.state()), assigned, revoking, since);
+    }
+
+    private static void read(List<TaskIds> recorded, Role role, Map<Task, Role> tasks) {
+        for (var ids : recorded) {
+            ids.partitions().forEach(partition -> tasks.put(new Task(ids.subtopologyId(), partition), role));
+        }
+    }
+
+    /** Kafka 4.1 recorded no epochs for tasks. The member's epoch is the safe guess. */
+    private static void readEpochs(List<TaskIds> recorded, int memberEpoch, Map<Task, Integer> since) {
+        for (var ids : recorded) {
+            var epochs = ids.assignmentEpochs();
+            boolean known = epochs != null && epochs.size() == ids.partitions().size();
+            for (int i = 0; i < ids.partitions().size(); i++) {
+                since.put(new Task(ids.subtopologyId(), ids.partitions().get(i)), known ? epochs.get(i) : memberEpoch);
+            }
+        }
+    }
+
+    StreamsGroupCurrentMemberAssignmentValue value() {
+        return new StreamsGroupCurrentMemberAssignmentValue()
+                .memberEpoch(epoch)
+                .previousMemberEpoch(previousEpoch)
+                .state(stage.code)
+                .activeTasks(ids(Role.ACTIVE, assigned))
+                .standbyTasks(ids(Role.STANDBY, assigned))
+                .warmupTasks(ids(Role.WARMUP, assigned))
+                .activeTasksPendingRevocation(ids(Role.ACTIVE, revoking))
+                .standbyTasksPendingRevocation(ids(Role.STANDBY, revoking))
+                .warmupTasksPendingRevocation(ids(Role.WARMUP, revoking));
+    }
+
+    private List<TaskIds> ids(Role role, Map<Task, Role> tasks) {
+        return Task.bySubtopology(role.in(tasks), (id, partitions) -> new TaskIds()
+                .subtopologyId(id)
+                .partitions(partitions)
+                .assignmentEpochs(
+                        role != Role.ACTIVE
+                                ? null
+                                : partitions.stream()
+                                        .map(partition -> since.get(new Task(id, partition)))
+                                        .toList()));
+    }
+
+    boolean hasReached(int targetEpoch) {
+        return stage == Stage.STABLE && epoch == targetEpoch;
+    }
+
+    /** Whether the member may still be processing the task's records. */
+    boolean runs(Task task) {
+        return since.containsKey(task);
+    }
+
+    /** A static member that has left keeps its tasks. Its successor begins with epoch 0, and may commit for them. */
+    Progress away() {
+        var fromStart = new HashMap<Task, Integer>();
+        Role.ACTIVE.in(assigned).forEach(task -> fromStart.put(task, 0));
+        return new Progress(AWAY, previousEpoch, stage, assigned, Map.of(), fromStart);
+    }
+
+    Progress returned() {
+        return new Progress(0, 0, stage, assigned, revoking, since);
+    }
+}

@@ -1,0 +1,114 @@
+package io.barnabas.broker.coordinator.group.streams;
+
+import io.barnabas.broker.coordinator.CoordinatorRecord;
+import io.barnabas.broker.coordinator.group.state.ShardParts;
+import io.barnabas.broker.coordinator.group.streams.tasks.Role;
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.broker.coordinator.group.streams.topology.Topology;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentKey;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue;
+import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataKey;
+import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupMetadataKey;
+import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMemberKey;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMemberValue;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMemberValue.TaskIds;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMetadataKey;
+import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupTopologyKey;
+import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue;
+import io.barnabas.protocol.wire.ApiMessage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Applies the records of streams groups. Any record creates its group, and a tombstone of an unknown one is ignored. */
+final class StreamsReplay {
+    private final ShardParts parts;
+
+    StreamsReplay(ShardParts parts) {
+        this.parts = parts;
+    }
+
+    /** Returns false if the record is of another kind. */
+    boolean replay(CoordinatorRecord record) {
+        String groupId = groupId(record.key());
+        if (groupId == null) {
+            return false;
+        }
+        var group = parts.groups().find(groupId) instanceof StreamsGroup known ? known : null;
+        if (!record.isTombstone()) {
+            if (group == null) {
+                group = new StreamsGroup(groupId, parts.deadlines());
+                parts.groups().put(group);
+            }
+            apply(group, record.key(), record.value());
+        } else if (group != null) {
+            delete(group, record.key());
+        }
+        return true;
+    }
+
+    private static String groupId(ApiMessage key) {
+        if (key instanceof StreamsGroupCurrentMemberAssignmentKey progress) {
+            return progress.groupId();
+        } else if (key instanceof StreamsGroupMemberMetadataKey profile) {
+            return profile.groupId();
+        } else if (key instanceof StreamsGroupTargetAssignmentMemberKey target) {
+            return target.groupId();
+        } else if (key instanceof StreamsGroupTargetAssignmentMetadataKey targetEpoch) {
+            return targetEpoch.groupId();
+        } else if (key instanceof StreamsGroupMetadataKey metadata) {
+            return metadata.groupId();
+        }
+        return key instanceof StreamsGroupTopologyKey topology ? topology.groupId() : null;
+    }
+
+    private static void apply(StreamsGroup group, ApiMessage key, ApiMessage value) {
+        if (key instanceof StreamsGroupCurrentMemberAssignmentKey of) {
+            var progress = Progress.of((StreamsGroupCurrentMemberAssignmentValue) value);
+            group.change(of.memberId(), member -> member.progress(progress));
+        } else if (key instanceof StreamsGroupMemberMetadataKey of) {
+            var profile = Profile.of((StreamsGroupMemberMetadataValue) value);
+            group.change(of.memberId(), member -> member.profile(profile));
+        } else if (key instanceof StreamsGroupTargetAssignmentMemberKey of) {
+            var target = (StreamsGroupTargetAssignmentMemberValue) value;
+            var tasks = new HashMap<Task, Role>();
+            read(target.warmupTasks(), Role.WARMUP, tasks);
+            read(target.standbyTasks(), Role.STANDBY, tasks);
+            read(target.activeTasks(), Role.ACTIVE, tasks);
+            group.setTarget(of.memberId(), tasks);
+        } else if (value instanceof StreamsGroupTargetAssignmentMetadataValue target) {
+            group.setTargetEpoch(target.assignmentEpoch(), target.assignmentTimestamp());
+        } else if (value instanceof StreamsGroupMetadataValue metadata) {
+            group.setMetadata(metadata);
+        } else {
+            group.setTopology(new Topology((StreamsGroupTopologyValue) value));
+        }
+    }
+
+    private static void read(List<TaskIds> recorded, Role role, Map<Task, Role> tasks) {
+        for (var ids : recorded) {
+            ids.partitions().forEach(partition -> tasks.put(new Task(ids.subtopologyId(), partition), role));
+        }
+    }
+
+    private void delete(StreamsGroup group, ApiMessage key) {
+        if (key instanceof StreamsGroupCurrentMemberAssignmentKey of) {
+            if (group.member(of.memberId()) != null) {
+                group.change(of.memberId(), member -> member.progress(Progress.NONE));
+            }
+        } else if (key instanceof StreamsGroupMemberMetadataKey of) {
+            group.remove(of.memberId());
+        } else if (key instanceof StreamsGroupTargetAssignmentMemberKey of) {
+            group.setTarget(of.memberId(), null);
+        } else if (key instanceof StreamsGroupTargetAssignmentMetadataKey) {
+            group.setTargetEpoch(1, 0);
+        } else if (key instanceof StreamsGroupTopologyKey) {
+            group.setTopology(null);
+        } else {
+            parts.groups().remove(group.id());
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.barnabas.broker.handler.streams;
+
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.coordinator.group.state.Refusal;
+import io.barnabas.broker.coordinator.group.streams.StreamsChecks;
+import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
+import io.barnabas.broker.coordinator.group.streams.topology.Status;
+import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.handler.group.GroupHandlers;
+import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.Cost;
+import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
+import io.barnabas.broker.streams.StreamsGroups;
+import io.barnabas.broker.streams.TopologyTopics;
+import io.barnabas.metadata.controller.TopicNames;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * API 88 · StreamsGroupHeartbeat · v0–1. With this request, the threads of a Kafka Streams application join their group,
+ * stay alive, get their tasks and leave (KIP-1071). v1: a reminder of missing client tags; the request for a description
+ * of the topology.
+ */
+final class StreamsGroupHeartbeatHandler implements Handler<StreamsGroupHeartbeatRequest> {
+    private final GroupCoordinator coordinator;
+    private final StreamsGroups streams;
+    private final Cluster cluster;
+    private final TopologyTopics topics;
+
+    StreamsGroupHeartbeatHandler(
+            GroupCoordinator coordinator, StreamsGroups streams, Cluster cluster, TopologyTopics topics) {
+        this.coordinator = coordinator;
+        this.streams = streams;
+        this.cluster = cluster;
+        this.topics = topics;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.STREAMS_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public Declaration declaration() {
+        var access = Access.to(
+                        Operation.READ, ResourceType.GROUP, (StreamsGroupHeartbeatRequest request) -> request.groupId())
+                .and(Access.PER_RESOURCE);
+        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+    }
+
+    @Override
+    public CompletionStage<StreamsGroupHeartbeatResponse> handle(
+            RequestContext context, StreamsGroupHeartbeatRequest request) {
+        var refusal = streams.refusal()
+                .map(why -> new Refusal(ErrorCode.UNSUPPORTED_VERSION, why))
+                .or(() -> refusalOfTopics(context, request))
+                .orElseGet(() -> StreamsChecks.refusal(request));
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(StreamsProtocol.refused(refusal));
+        }
+        var caller = GroupHandlers.caller(context);
+        var missing = new AtomicReference<List<CreatableTopic>>(List.of());
+        return coordinator
+                .ask(
+                        request.groupId(),
+                        (shard, now, pending) -> shard.protocol(StreamsProtocol.class)
+                                .heartbeat(now, caller, request, missing::set, pending),
+                        error -> failure(context, request, error))
+                .thenApply(response -> create(context, request.groupId(), missing.get(), response));
+    }
+
+    private Optional<Refusal> refusalOfTopics(RequestContext context, StreamsGroupHeartbeatRequest request) {
+        if (request.topology() == null) {
+            return Optional.empty();
+        }
+        var names = StreamsChecks.topicsOf(request.topology()).distinct().toList();
+        return names.stream()
+                .map(name -> cluster.isInternal(name)
+                        ? "A topology must not use the internal topic " + name + "."
+                        : TopicNames.refusal(name))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(why -> new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, why))
+                .or(() -> names.stream().allMatch(name -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, name))
+                        ? Optional.empty()
+                        : Optional.of(new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null)));
+    }
+
+    private StreamsGroupHeartbeatResponse create(
+            RequestContext context,
+            String groupId,
+            List<CreatableTopic> missing,
+            StreamsGroupHeartbeatResponse response) {
+        for (var status : response.status()) {
+            if (status.statusCode() == Status.MISSING_INTERNAL_TOPICS.code()) {
+                long pauseMs = streams.settingsOf(groupId).heartbeatIntervalMs();
+                topics.create(context, missing, pauseMs)
+                        .ifPresent(obstacle -> status.statusDetail(status.statusDetail() + "; " + obstacle));
+            }
+        }
+        return response;
+    }
+
+    @Override
+    public StreamsGroupHeartbeatResponse failure(
+            RequestContext context, StreamsGroupHeartbeatRequest request, ErrorCode error) {
+        return new StreamsGroupHeartbeatResponse().errorCode(error.code());
+    }
+}

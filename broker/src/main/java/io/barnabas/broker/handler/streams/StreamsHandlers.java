@@ -1,0 +1,21 @@
+package io.barnabas.broker.handler.streams;
+
+import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.streams.StreamsGroups;
+import io.barnabas.broker.streams.TopologyTopics;
+import java.util.List;
+
+/** All handlers of this package. */
+public final class StreamsHandlers {
+    private StreamsHandlers() {}
+
+    public static List<Handler<?>> all(
+            GroupCoordinator coordinator, StreamsGroups streams, Cluster cluster, TopologyTopics topics) {
+        return List.of(
+                new StreamsGroupHeartbeatHandler(coordinator, streams, cluster, topics),
+                new StreamsGroupDescribeHandler(coordinator, streams),
+                new StreamsGroupTopologyDescriptionUpdateHandler(coordinator, streams));
+    }
+}
