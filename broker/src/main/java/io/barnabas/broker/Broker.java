@@ -250,6 +250,11 @@ public final class Broker implements AutoCloseable {
         return server.cluster();
     }
 
+    /** Share state and dead letters, for tests. Precondition: the node is a broker. */
+    SharePart share() {
+        return server.share();
+    }
+
     /** Returns once the broker has been closed. */
     public void awaitTermination() throws InterruptedException {
         terminated.await();

@@ -1,24 +1,31 @@
 package io.barnabas.broker;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.config.GroupSettings;
+import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.handler.sharestate.ShareStateHandlers;
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.letters.DeadLetters;
+import io.barnabas.broker.share.letters.LetterProducer;
+import io.barnabas.broker.share.letters.LetterTopics;
+import io.barnabas.broker.share.letters.LetterWriter;
 import io.barnabas.broker.share.state.ClusterShareStates;
 import io.barnabas.broker.share.state.ShareCoordinator;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.protocol.TopicPartition;
 
 /** The part of a broker that stores the state of share partitions, and writes their dead letters. */
 final class SharePart {
     private final BrokerContext context;
     private final ShareCoordinator coordinator;
     private final ShareStates states;
+    private final LetterWriter letters;
 
     SharePart(BrokerContext context, ReplicasPart replicas, AutoTopics autoTopics) {
         this.context = context;
@@ -33,6 +40,24 @@ final class SharePart {
                 environment.clock());
         states = new ClusterShareStates(
                 coordinator, replicas.cluster(), autoTopics, context.peers(), environment.timer(), environment.clock());
+        var topics = new LetterTopics(
+                replicas.cluster(),
+                context.nodeConfig(),
+                autoTopics,
+                new GroupTypes(context.config()),
+                new GroupSettings(context.nodeConfig()::at));
+        letters = new LetterWriter(
+                topics,
+                new LetterProducer(replicas.partitions(), context.peers(), environment.timer()),
+                key -> replicaOf(key, replicas.partitions()),
+                environment.readThreads(),
+                environment.timer(),
+                environment.clock());
+    }
+
+    private Partition replicaOf(ShareKey key, Partitions partitions) {
+        var topic = context.image().get().topics().byId(key.topicId());
+        return topic == null ? null : partitions.find(new TopicPartition(topic.name(), key.partition()));
     }
 
     ShareStates states() {
@@ -40,21 +65,12 @@ final class SharePart {
     }
 
     DeadLetters deadLetters() {
-        return new DeadLetters() {
-            @Override
-            public boolean enabledFor(String groupId) {
-                return false;
-            }
-
-            @Override
-            public CompletionStage<Boolean> write(ShareKey source, List<Range> ranges) {
-                return CompletableFuture.completedFuture(false);
-            }
-        };
+        return letters;
     }
 
     void apply(MetadataChange change) {
         coordinator.apply(change);
+        letters.apply(change);
     }
 
     List<Handler<?>> handlers() {
@@ -63,5 +79,6 @@ final class SharePart {
 
     void registerMetrics() {
         context.telemetry().source(coordinator::metrics);
+        context.telemetry().source(letters::metrics);
     }
 }
