@@ -26,7 +26,7 @@ class ConfigurationDocTest {
                     "principal.builder.class alter.config.policy.class.name create.topic.policy.class.name"
                             + " client.quota.callback.class ssl.engine.factory.class security.providers"),
             new Subject("replication quotas", "replication.quota.window.* alter.log.dirs.replication.quota.window.*"),
-            new Subject("share groups", "group.share.* share.* errors.deadletterqueue.*"),
+            new Subject("share groups", "group.share.* share.fetch.purgatory.purge.interval.requests"),
             new Subject("streams groups", "group.streams.*"),
             new Subject(
                     "tiered storage",
@@ -43,6 +43,9 @@ class ConfigurationDocTest {
                     "group.coordinator.append.linger.ms group.coordinator.background.threads"
                             + " group.coordinator.cached.buffer.max.bytes group.coordinator.threads"
                             + " offsets.load.buffer.size offsets.topic.compression.codec"
+                            + " share.coordinator.append.linger.ms share.coordinator.cached.buffer.max.bytes"
+                            + " share.coordinator.load.buffer.size share.coordinator.state.topic.compression.codec"
+                            + " share.coordinator.threads"
                             + " transaction.state.log.load.buffer.size transaction.two.phase.commit.enable"),
             new Subject(
                     "metadata quorum",

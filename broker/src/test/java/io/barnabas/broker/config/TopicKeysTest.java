@@ -72,6 +72,9 @@ class TopicKeysTest {
             entry(
                     "message.timestamp.type",
                     List.of("PartitionLogTest#logAppendTimeIsStamped", "ProduceScenarios#produce-log-append-time")),
+            entry(
+                    "errors.deadletterqueue.group.enable",
+                    List.of("DeadLettersIT#aTopicWithoutThePrefixOrThePermissionGetsNoLetters")),
             entry("min.cleanable.dirty.ratio", List.of("CompactionPlanTest#theDirtyPartMustBeAboveTheRatio")),
             entry(
                     "min.compaction.lag.ms",
@@ -88,7 +91,6 @@ class TopicKeysTest {
 
     /** Keys for features that are not supported yet, or that are refused (remote.*, local.*). */
     private static final List<String> WITHOUT_EFFECT = List.of(
-            "errors.deadletterqueue.group.enable",
             "local.retention.bytes",
             "local.retention.ms",
             "preallocate",

@@ -89,6 +89,7 @@ record Layout(List<Node> controllers, List<Node> brokers) {
         // Tests need few coordinators, and no delay before the first rebalance.
         keys.put("offsets.topic.num.partitions", Integer.toString(count));
         keys.put("transaction.state.log.num.partitions", Integer.toString(count));
+        keys.put("share.coordinator.state.topic.num.partitions", Integer.toString(count));
         keys.put("group.initial.rebalance.delay.ms", "0");
         return keys;
     }

@@ -71,6 +71,7 @@ record LocalCluster(Path home) {
                 # Fewer partitions than the default of 50 are enough for a cluster on one machine, and quicker to create.
                 offsets.topic.num.partitions=3
                 transaction.state.log.num.partitions=3
+                share.coordinator.state.topic.num.partitions=3
                 # The first consumer of a group gets its partitions at once.
                 group.initial.rebalance.delay.ms=0
                 """,
