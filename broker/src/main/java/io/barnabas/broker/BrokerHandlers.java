@@ -11,6 +11,7 @@ import io.barnabas.broker.handler.cluster.DescribeClusterHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
 import io.barnabas.broker.handler.cluster.NodeReportHandler;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
+import io.barnabas.broker.handler.cluster.ShareReports;
 import io.barnabas.broker.handler.cluster.UnregisterBrokerHandler;
 import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
@@ -82,6 +83,7 @@ final class BrokerHandlers {
         all.add(new NodeReportHandler(
                 context.telemetry(),
                 groups.coordinator().rebalances(),
+                new ShareReports(shareFetch::snapshots, cluster, clock::nowMs),
                 () -> Build.read().version(),
                 clock::nanoTime));
         return new HandlerRegistry(all, authorizer);

@@ -8,6 +8,7 @@ import io.barnabas.broker.groups.TransactionalCommits;
 import io.barnabas.broker.groupview.GroupFamilies;
 import io.barnabas.broker.groupview.Lags;
 import io.barnabas.broker.groupview.LeaderWatermarks;
+import io.barnabas.broker.groupview.ShareLags;
 import io.barnabas.broker.handler.group.GroupHandlers;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.state.ShareStates;
@@ -19,11 +20,13 @@ final class GroupsPart {
     private final BrokerContext context;
     private final ReplicasPart replicas;
     private final GroupCoordinator coordinator;
+    private final ShareStates shareStates;
     private final ShareGroupsPart shareGroups;
 
     GroupsPart(BrokerContext context, ReplicasPart replicas, ShareStates shareStates) {
         this.context = context;
         this.replicas = replicas;
+        this.shareStates = shareStates;
         var environment = context.environment();
         coordinator = GroupCoordinator.start(
                 context.nodeConfig(),
@@ -57,6 +60,14 @@ final class GroupsPart {
             var watermarks = new LeaderWatermarks(replicas.cluster(), context.peers());
             context.telemetry()
                     .source(new Lags(coordinator, replicas.partitions(), watermarks, maxLagSeries, clock::nowMs));
+            context.telemetry()
+                    .source(new ShareLags(
+                            coordinator,
+                            shareStates,
+                            replicas.cluster(),
+                            replicas.partitions(),
+                            watermarks,
+                            maxLagSeries));
         }
     }
 }

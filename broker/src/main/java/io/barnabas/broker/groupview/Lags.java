@@ -46,7 +46,7 @@ public final class Lags implements Supplier<List<Family>> {
      * Groups with longer names have no series. Clients can choose very long names, and a page full of them would use
      * all memory.
      */
-    private static final int MAX_NAME_CHARS = 1_000;
+    static final int MAX_NAME_CHARS = 1_000;
 
     private static final String[] LABELS = {"consumergroup", "topic", "partition"};
 

@@ -395,7 +395,10 @@ final class ResponseCheck {
 
     private boolean passes(NodeReportResponse response) {
         return all(response.topics(), topic -> may(DESCRIBE, TOPIC, topic.name()))
-                && all(response.rebalances(), rebalance -> may(DESCRIBE, GROUP, rebalance.groupId()));
+                && all(response.rebalances(), rebalance -> may(DESCRIBE, GROUP, rebalance.groupId()))
+                && all(
+                        response.sharePartitions(),
+                        shared -> may(DESCRIBE, GROUP, shared.groupId()) && may(DESCRIBE, TOPIC, shared.topicName()));
     }
 
     private boolean mayConfigure(Operation operation, byte type, String name) {

@@ -6,17 +6,22 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.GroupAdmin;
+import io.barnabas.broker.client.AnyGroups;
 import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
+import io.barnabas.broker.client.ShareOffsets;
+import io.barnabas.broker.client.ShareProgress;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.DescribeShareGroupOffsetsRequest;
+import io.barnabas.protocol.message.DescribeShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
@@ -26,9 +31,8 @@ import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 import io.barnabas.protocol.message.OffsetFetchRequest;
 import io.barnabas.protocol.message.OffsetFetchResponse;
 
-/** Reads the consumer groups with their lag and their rebalances. */
+/** Reads the consumer, share and streams groups with their lag and their rebalances. */
 final class Groups {
-    private static final String CONSUMERS = "consumer";
     private static final int NO_EPOCH = -1;
     private static final int MAX_REBALANCES = 100;
 
@@ -36,33 +40,34 @@ final class Groups {
 
     static Object all(Parameters parameters, ClusterReader cluster) {
         Map<Integer, List<ListedGroup>> byCoordinator = new TreeMap<>();
-        cluster.<ListGroupsResponse>askBrokers(new ListGroupsRequest().typesFilter(List.of("classic", CONSUMERS)))
+        cluster.<ListGroupsResponse>askBrokers(new ListGroupsRequest())
                 .forEach((broker, response) -> byCoordinator.put(
                         broker,
                         response.groups().stream()
-                                // Groups that only commit offsets have no protocol.
-                                .filter(group -> group.protocolType().equals(CONSUMERS)
-                                        || group.protocolType().isEmpty())
+                                .filter(AnyGroups::readsTopics)
                                 .toList()));
-        var committed = committed(cluster, byCoordinator);
+        var committed = committed(cluster, ids(byCoordinator, false));
+        var lags = shareLags(cluster, ids(byCoordinator, true));
         var ends = cluster.offsets(cluster.metadata().topics(), Topics.LATEST);
+        committed.forEach((group, offsets) -> {
+            Map<TopicPartition, Long> behind = new HashMap<>();
+            offsets.forEach((partition, offset) -> behind.put(partition, lag(offset, ends.get(partition))));
+            lags.put(group, behind);
+        });
         List<Object> listed = new ArrayList<>();
         byCoordinator.forEach((broker, groups) -> {
             for (var group : groups) {
-                var offsets = committed.getOrDefault(group.groupId(), Map.of());
-                long lag = 0;
+                var behind = lags.getOrDefault(group.groupId(), Map.of());
+                long lag = behind.values().stream().mapToLong(Long::longValue).sum();
                 var topics = new TreeSet<String>();
-                for (var offset : offsets.entrySet()) {
-                    lag += lag(offset.getValue(), ends.get(offset.getKey()));
-                    topics.add(offset.getKey().topic());
-                }
+                behind.keySet().forEach(partition -> topics.add(partition.topic()));
                 listed.add(Answer.of(
                         "id", group.groupId(),
                         "state", group.groupState(),
                         "protocol", group.groupType(),
                         "coordinator", broker,
                         "topics", topics,
-                        "partitions", offsets.size(),
+                        "partitions", behind.size(),
                         "lag", lag));
             }
         });
@@ -75,23 +80,47 @@ final class Groups {
         return end == null ? 0 : Math.max(0, end - committed);
     }
 
-    /** Gets the committed offsets of all groups, with one request to each coordinator. */
-    private static Map<String, Map<TopicPartition, Long>> committed(
-            ClusterReader cluster, Map<Integer, List<ListedGroup>> byCoordinator) {
-        Map<Integer, OffsetFetchRequest> requests = new TreeMap<>();
-        byCoordinator.forEach((broker, groups) -> {
-            if (!groups.isEmpty()) {
-                requests.put(
-                        broker,
-                        new OffsetFetchRequest()
-                                .groups(groups.stream()
-                                        .map(group -> new OffsetFetchRequest.OffsetFetchRequestGroup()
-                                                .groupId(group.groupId())
-                                                .memberEpoch(NO_EPOCH)
-                                                .topics(null))
-                                        .toList()));
+    /** The ids of the share groups, or of the other groups, for each coordinator that has any. */
+    private static Map<Integer, List<String>> ids(Map<Integer, List<ListedGroup>> byCoordinator, boolean ofShareGroups) {
+        Map<Integer, List<String>> ids = new TreeMap<>();
+        byCoordinator.forEach((broker, groups) -> groups.stream()
+                .filter(group -> group.groupType().equals(GroupDescription.SHARE) == ofShareGroups)
+                .forEach(group ->
+                        ids.computeIfAbsent(broker, none -> new ArrayList<>()).add(group.groupId())));
+        return ids;
+    }
+
+    /** Gets the lag of share groups in each of their partitions, with one request to each coordinator. */
+    private static Map<String, Map<TopicPartition, Long>> shareLags(
+            ClusterReader cluster, Map<Integer, List<String>> byCoordinator) {
+        Map<Integer, DescribeShareGroupOffsetsRequest> requests = new TreeMap<>();
+        byCoordinator.forEach((broker, groups) -> requests.put(broker, ShareOffsets.request(groups)));
+        Map<String, Map<TopicPartition, Long>> lags = new HashMap<>();
+        Map<Integer, DescribeShareGroupOffsetsResponse> responses = cluster.ask(requests);
+        for (var response : responses.values()) {
+            for (var group : response.groups()) {
+                Map<TopicPartition, Long> behind = new HashMap<>();
+                ShareOffsets.read(group)
+                        .forEach((partition, stored) -> behind.put(partition, stored.lag() == null ? 0 : stored.lag()));
+                lags.put(group.groupId(), behind);
             }
-        });
+        }
+        return lags;
+    }
+
+    /** Gets the committed offsets of groups, with one request to each coordinator. */
+    private static Map<String, Map<TopicPartition, Long>> committed(
+            ClusterReader cluster, Map<Integer, List<String>> byCoordinator) {
+        Map<Integer, OffsetFetchRequest> requests = new TreeMap<>();
+        byCoordinator.forEach((broker, groups) -> requests.put(
+                broker,
+                new OffsetFetchRequest()
+                        .groups(groups.stream()
+                                .map(group -> new OffsetFetchRequest.OffsetFetchRequestGroup()
+                                        .groupId(group)
+                                        .memberEpoch(NO_EPOCH)
+                                        .topics(null))
+                                .toList())));
         Map<Uuid, String> names = new HashMap<>();
         cluster.metadata().topics().forEach(topic -> names.put(topic.topicId(), topic.name()));
         Map<String, Map<TopicPartition, Long>> committed = new HashMap<>();
@@ -116,8 +145,62 @@ final class Groups {
 
     static Object one(Parameters parameters, ClusterReader cluster) {
         var id = parameters.text("id");
-        var group = describe(cluster, id);
-        var committed = new GroupOffsets(cluster.client(), cluster.topics(), id).committed();
+        var group = new AnyGroups(cluster.client())
+                .describe(id)
+                .orElseThrow(() -> new ApiException(ErrorCode.GROUP_ID_NOT_FOUND, "There is no group " + id + "."));
+        var positions = group.isShareGroup() ? sharedPositions(cluster, group) : committedPositions(cluster, group);
+        Map<Integer, NodeReportResponse> report = cluster.ask(
+                Map.of(group.coordinator(), new NodeReportRequest().groupId(id).maxRebalances(MAX_REBALANCES)));
+        return Answer.of(
+                "id", id,
+                "state", group.state(),
+                "coordinator", group.coordinator(),
+                "assignor", group.assignor(),
+                "protocol", group.type(),
+                "members", group.members().stream().map(Groups::member).toList(),
+                "partitions", positions,
+                "rebalances", rebalances(report.values()));
+    }
+
+    private static Object member(GroupDescription.Member member) {
+        var answer = Answer.of(
+                "id", member.id(),
+                "instance", member.instanceId(),
+                "client", member.clientId(),
+                "host", member.host(),
+                "partitions", member.assignment().size());
+        if (member.tasks() != null) {
+            answer.put("process", member.tasks().processId());
+            answer.put("activeTasks", member.tasks().active());
+            answer.put("standbyTasks", member.tasks().standby());
+        }
+        return answer;
+    }
+
+    private static List<Object> sharedPositions(ClusterReader cluster, GroupDescription group) {
+        List<Object> positions = new ArrayList<>();
+        for (var progress : ShareProgress.of(cluster.client(), cluster.topics(), group)) {
+            var holder = Optional.ofNullable(progress.holder());
+            positions.add(Answer.of(
+                    "topic", progress.partition().topic(),
+                    "partition", progress.partition().partition(),
+                    "start", progress.start(),
+                    "end", progress.end(),
+                    "lag", progress.lag(),
+                    "members", progress.members(),
+                    "inFlight", progress.inFlight(),
+                    "redeliveries", progress.redeliveries(),
+                    "blocked", progress.isBlocked(),
+                    "holder", holder.map(ShareProgress.Holder::memberId).orElse(null),
+                    "client", holder.map(ShareProgress.Holder::clientId).orElse(null),
+                    "host", holder.map(ShareProgress.Holder::host).orElse(null),
+                    "heldMs", holder.map(ShareProgress.Holder::heldMs).orElse(null)));
+        }
+        return positions;
+    }
+
+    private static List<Object> committedPositions(ClusterReader cluster, GroupDescription group) {
+        var committed = new GroupOffsets(cluster.client(), cluster.topics(), group.id()).committed();
         Map<TopicPartition, GroupDescription.Member> readers = new HashMap<>();
         group.members().forEach(member -> member.assignment().forEach(partition -> readers.put(partition, member)));
         var partitions = new TreeSet<>(committed.keySet());
@@ -149,42 +232,7 @@ final class Groups {
                     "host",
                     reader == null ? null : reader.host()));
         }
-        Map<Integer, NodeReportResponse> report = cluster.ask(
-                Map.of(group.coordinator(), new NodeReportRequest().groupId(id).maxRebalances(MAX_REBALANCES)));
-        return Answer.of(
-                "id", id,
-                "state", group.state(),
-                "coordinator", group.coordinator(),
-                "assignor", group.assignor(),
-                "protocol", group.epoch() == null ? "classic" : CONSUMERS,
-                "members",
-                        group.members().stream()
-                                .map(member -> Answer.of(
-                                        "id", member.id(),
-                                        "instance", member.instanceId(),
-                                        "client", member.clientId(),
-                                        "host", member.host(),
-                                        "partitions", member.assignment().size()))
-                                .toList(),
-                "partitions", positions,
-                "rebalances", rebalances(report.values()));
-    }
-
-    private static GroupDescription describe(ClusterReader cluster, String id) {
-        GroupDescription group;
-        try {
-            group = new GroupAdmin(cluster.client()).describe(id);
-        } catch (ApiException e) {
-            throw e.error() == ErrorCode.GROUP_ID_NOT_FOUND ? unknown(id) : e;
-        }
-        if (group.state().equals("Dead")) {
-            throw unknown(id);
-        }
-        return group;
-    }
-
-    private static ApiException unknown(String id) {
-        return new ApiException(ErrorCode.GROUP_ID_NOT_FOUND, "There is no group " + id + ".");
+        return positions;
     }
 
     /** The latest rebalances, newest first. */

@@ -2,6 +2,7 @@ import {badge, element, emptyState, fill} from './elements.js';
 import {count, counted, duration, time} from './format.js';
 import {link} from './place.js';
 import {ask} from './server.js';
+import {sharePartitionTable} from './share-partitions.js';
 import {Table} from './table.js';
 
 const KINDS = {Stable: 'good', Empty: ''};
@@ -31,7 +32,7 @@ function rebalanceTable(ofOne) {
   ], {name: 'rebalance-', label: 'Recent rebalances', sort: '-Began', empty: emptyState('No group has rebalanced since the brokers started.')});
 }
 
-/** All consumer groups and their latest rebalances. */
+/** All groups and their latest rebalances. */
 export function groupList() {
   const table = new Table([
     {title: 'Group', value: group => group.id, show: group => groupLink(group.id), wide: true},
@@ -42,9 +43,9 @@ export function groupList() {
     {title: 'Partitions', value: group => group.partitions, number: true},
     {title: 'Lag', value: group => group.lag, show: group => records(group.lag), number: true},
   ], {
-    label: 'Consumer groups',
+    label: 'Groups',
     sort: '-Lag',
-    filter: group => `${group.id} ${group.state} ${group.topics.join(' ')}`,
+    filter: group => `${group.id} ${group.state} ${group.protocol} ${group.topics.join(' ')}`,
     empty: emptyState('There are no consumer groups yet.', 'A group appears when its first consumer joins:', 'bin/barnabas consume --group readers greetings'),
   });
   const rebalances = rebalanceTable(false);
@@ -60,10 +61,8 @@ export function groupList() {
   };
 }
 
-/** One group: its lag in each partition, its members and its rebalances. */
-export function group(id) {
-  const facts = element('p.facts');
-  const positions = new Table([
+function committedTable() {
+  return new Table([
     {title: 'Topic', value: one => one.topic, show: one => element('a', {href: link(['topics', one.topic])}, one.topic), wide: true},
     {title: 'Partition', value: one => one.partition, number: true},
     {title: 'Committed', value: one => one.committed, show: one => count(one.committed), number: true},
@@ -71,13 +70,26 @@ export function group(id) {
     {title: 'Lag', value: one => one.lag, show: one => records(one.lag), number: true},
     {title: 'Read by', value: one => one.client ?? '', show: one => one.client === null ? 'nobody' : `${one.client} at ${one.host.replace(/^\//, '')}`},
   ], {label: 'Lag by partition', sort: '-Lag', filter: one => `${one.topic} ${one.client}`, empty: emptyState('The group has no partitions yet.')});
-  const members = new Table([
+}
+
+function memberTable(protocol) {
+  const tasks = (title, key) => ({title, value: member => member[key].length, show: member => member[key].join(', ') || '–'});
+  return new Table([
     {title: 'Client', value: member => member.client, wide: true},
     {title: 'Host', value: member => member.host.replace(/^\//, '')},
-    {title: 'Static name', value: member => member.instance ?? ''},
+    ...protocol === 'share' ? [] : [{title: 'Static name', value: member => member.instance ?? ''}],
     {title: 'Member', value: member => member.id},
     {title: 'Partitions', value: member => member.partitions, number: true},
+    ...protocol === 'streams' ? [tasks('Active tasks', 'activeTasks'), tasks('Standby tasks', 'standbyTasks')] : [],
   ], {name: 'member-', label: 'Members', sort: 'Client', empty: emptyState('Nobody reads for this group now.')});
+}
+
+/** One group: its lag in each partition, its members and its rebalances. */
+export function group(id) {
+  const facts = element('p.facts');
+  // The columns depend on the kind of group, which only the answer tells.
+  let protocol = 'consumer';
+  let [positions, members] = [committedTable(), memberTable(protocol)];
   const rebalances = rebalanceTable(true);
   return {
     title: id,
@@ -89,6 +101,13 @@ export function group(id) {
     everyMs: 3_000,
     async refresh() {
       const answer = await ask('group', {id});
+      if (answer.protocol !== protocol) {
+        protocol = answer.protocol;
+        const old = [positions, members];
+        [positions, members] = [protocol === 'share' ? sharePartitionTable() : committedTable(), memberTable(protocol)];
+        old[0].element.replaceWith(positions.element);
+        old[1].element.replaceWith(members.element);
+      }
       const lag = answer.partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0);
       fill(facts, state(answer), ` · ${counted(answer.members.length, 'member')} · ${counted(lag, 'record')} behind · ${answer.protocol} protocol`,
         answer.assignor ? ` · assignor ${answer.assignor}` : '', ` · coordinated by broker ${answer.coordinator}`);

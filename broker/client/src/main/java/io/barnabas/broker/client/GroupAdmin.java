@@ -42,11 +42,12 @@ public final class GroupAdmin {
         var request = new ListGroupsRequest()
                 .statesFilter(List.copyOf(states))
                 .typesFilter(types.isEmpty() ? List.of("classic", CONSUMERS) : List.copyOf(types));
-        return list(request).stream()
-                // Groups that only commit offsets have no protocol.
-                .filter(group -> group.protocolType().equals(CONSUMERS)
-                        || group.protocolType().isEmpty())
-                .toList();
+        return list(request).stream().filter(GroupAdmin::isOfConsumers).toList();
+    }
+
+    static boolean isOfConsumers(ListedGroup group) {
+        // Groups that only commit offsets have no protocol.
+        return group.protocolType().equals(CONSUMERS) || group.protocolType().isEmpty();
     }
 
     /** Lists the groups of every kind, also those of Kafka Connect. */
@@ -73,6 +74,7 @@ public final class GroupAdmin {
             Client.check(described.errorCode(), described.errorMessage());
             return new GroupDescription(
                     group,
+                    CONSUMERS,
                     described.groupState(),
                     client.coordinator(group),
                     described.assignorName(),
@@ -96,7 +98,8 @@ public final class GroupAdmin {
                 member.memberEpoch(),
                 partitions(member.assignment()),
                 partitions(member.targetAssignment()),
-                member.memberType() < 0 ? null : member.memberType() == 1);
+                member.memberType() < 0 ? null : member.memberType() == 1,
+                null);
     }
 
     private static List<TopicPartition> partitions(ConsumerGroupDescribeResponse.Assignment assignment) {
@@ -113,6 +116,7 @@ public final class GroupAdmin {
         Client.check(described.errorCode(), described.errorMessage());
         return new GroupDescription(
                 group,
+                "classic",
                 described.groupState(),
                 client.coordinator(group),
                 described.protocolData(),
@@ -127,6 +131,7 @@ public final class GroupAdmin {
                                 null,
                                 ConsumerProtocol.partitions(member.memberAssignment()),
                                 List.of(),
+                                null,
                                 null))
                         .toList());
     }

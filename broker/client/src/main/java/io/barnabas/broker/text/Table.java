@@ -93,7 +93,7 @@ public final class Table {
 
     private static String text(Object cell) {
         if (cell instanceof List<?> list) {
-            return list.stream().map(String::valueOf).collect(Collectors.joining(","));
+            return visible(list.stream().map(String::valueOf).collect(Collectors.joining(",")));
         }
         return cell == null ? "-" : visible(cell.toString());
     }

@@ -26,9 +26,9 @@ import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 
 /**
- * API 1003 · NodeReport · v0, which is our own. Returns the traffic of this broker and the rebalances of the groups
- * that it coordinates. The web pages of all nodes need this, because Kafka has no API for it. ApiVersions does not list
- * the API, so that clients only see Kafka's APIs.
+ * API 1003 · NodeReport · v0, which is our own. Returns the traffic of this broker, the rebalances of the groups that it
+ * coordinates, and the locks in its share partitions. The web pages of all nodes need this, because Kafka has no API for
+ * it. ApiVersions does not list the API, so that clients only see Kafka's APIs.
  *
  * <p>A client gets only the topics and groups that it may describe, and the times of all requests only if it may describe
  * the cluster.
@@ -36,6 +36,7 @@ import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 public final class NodeReportHandler implements Handler<NodeReportRequest> {
     private final Telemetry telemetry;
     private final RebalanceLog rebalances;
+    private final ShareReports shares;
     private final Supplier<String> version;
     private final LongSupplier nanos;
     private final long beganNanos;
@@ -45,9 +46,14 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
      * @param nanos a clock that never jumps
      */
     public NodeReportHandler(
-            Telemetry telemetry, RebalanceLog rebalances, Supplier<String> version, LongSupplier nanos) {
+            Telemetry telemetry,
+            RebalanceLog rebalances,
+            ShareReports shares,
+            Supplier<String> version,
+            LongSupplier nanos) {
         this.telemetry = telemetry;
         this.rebalances = rebalances;
+        this.shares = shares;
         this.version = version;
         this.nanos = nanos;
         beganNanos = nanos.getAsLong();
@@ -69,6 +75,9 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
                 .softwareVersion(version.get())
                 .elapsedMs((nanos.getAsLong() - beganNanos) / 1_000_000)
                 .rebalances(rebalances(context, request));
+        if (request.includeSharePartitions()) {
+            response.sharePartitions(shares.of(request.groupId(), context));
+        }
         telemetry.report(response);
         response.topics()
                 .removeIf(topic -> !context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()));

@@ -46,7 +46,10 @@ public record AdoptionReport(List<String> contents, List<String> differences) {
                 "topics (" + image.topics().size() + ") with their ids, partitions (" + partitions + ") and records ("
                         + new Size(bytes) + ")",
                 "configs of topics (" + configured + "), brokers and groups",
-                "consumer groups with their offsets, transactional ids, and the sequence numbers of producers"));
+                "consumer and streams groups with their offsets, transactional ids, and producers' sequence numbers"));
+        if (image.topics().byName(SHARE_GROUPS) != null) {
+            lines.add("share groups with their start offsets, finished records and delivery counts");
+        }
         addIfAny(lines, "SCRAM users", image.scram().users().size());
         addIfAny(lines, "ACLs", image.acls().size());
         addIfAny(
@@ -69,9 +72,6 @@ public record AdoptionReport(List<String> contents, List<String> differences) {
             lines.add(
                     "ACLs (" + image.acls().size() + ") are kept, but have no effect with this configuration: they need"
                             + " authorizer.class.name, without " + UnenforcedSecurity.ACCEPTED + ".");
-        }
-        if (image.topics().byName(SHARE_GROUPS) != null) {
-            lines.add("Share groups are kept, but do not work in this version.");
         }
         for (var topic : image.configs().names(ResourceType.TOPIC)) {
             var idle = EffectiveKeys.idle(image.configs().of(ResourceType.TOPIC, topic));

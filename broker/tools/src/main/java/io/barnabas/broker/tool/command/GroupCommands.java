@@ -1,16 +1,17 @@
 package io.barnabas.broker.tool.command;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.AnyGroups;
 import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.OffsetReset;
-import io.barnabas.broker.client.PartitionLeaders;
+import io.barnabas.broker.client.ShareOffsets;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
@@ -25,14 +26,16 @@ import joptsimple.OptionParser;
 final class GroupCommands {
     private static final String TO = "to";
     private static final String EXECUTE = "execute";
+    private static final String MEMBERS = "members";
 
     static final List<Command> ALL = List.of(
-            new Command("group list", "", "Lists the consumer groups.", Call::json, GroupCommands::list),
+            new Command(
+                    "group list", "", "Lists the consumer, share and streams groups.", Call::json, GroupCommands::list),
             new Command(
                     "group describe",
                     "GROUP",
                     "Shows the offset and lag of a group in each partition, and which member reads it.",
-                    Call::json,
+                    GroupCommands::describeOptions,
                     GroupCommands::describe),
             new Command(
                     "group reset",
@@ -52,9 +55,9 @@ final class GroupCommands {
 
     private static void list(Call call) {
         var table = new Table("group", "state", "protocol");
-        new GroupAdmin(call.client())
-                .list(Set.of(), Set.of()).stream()
-                        .sorted((one, other) -> one.groupId().compareTo(other.groupId()))
+        new AnyGroups(call.client())
+                .list().stream()
+                        .sorted(Comparator.comparing(ListedGroup::groupId))
                         .forEach(group -> table.row(group.groupId(), group.groupState(), group.groupType()));
         if (table.isEmpty() && !call.wantsJson()) {
             call.streams().err().println("There are no groups yet.");
@@ -64,45 +67,28 @@ final class GroupCommands {
     }
 
     private static GroupDescription existing(Call call, String name) {
-        var admin = new GroupAdmin(call.client());
-        try {
-            return admin.describe(name);
-        } catch (ApiException e) {
-            if (e.error() != ErrorCode.GROUP_ID_NOT_FOUND) {
-                throw e;
-            }
-            var names = admin.list(Set.of(), Set.of()).stream()
-                    .map(ListedGroup::groupId)
-                    .toList();
-            throw new ApiException(e.error(), "There is no group " + name + "." + Spelling.suggestion(name, names));
-        }
+        var groups = new AnyGroups(call.client());
+        return groups.describe(name).orElseThrow(() -> {
+            var names = groups.list().stream().map(ListedGroup::groupId).toList();
+            return new ApiException(
+                    ErrorCode.GROUP_ID_NOT_FOUND, "There is no group " + name + "." + Spelling.suggestion(name, names));
+        });
+    }
+
+    private static void describeOptions(OptionParser parser) {
+        Call.json(parser);
+        parser.accepts(MEMBERS, "shows the members with their partitions or tasks instead");
     }
 
     private static void describe(Call call) {
         var group = existing(call, call.words().get(0));
-        var committed = new GroupOffsets(call.client(), call.topics(), group.id()).committed();
-        Map<TopicPartition, GroupDescription.Member> readers = new HashMap<>();
-        group.members().forEach(member -> member.assignment().forEach(partition -> readers.put(partition, member)));
-        var partitions = new TreeSet<>(committed.keySet());
-        partitions.addAll(readers.keySet());
-        var ends = call.topics().offsets(PartitionLeaders.of(call.topics()).led(partitions), Topics.LATEST);
-        var table = new Table("topic", "partition", "committed", "end", "lag", "client", "host");
-        for (var partition : partitions) {
-            Long offset = committed.get(partition);
-            var reader = readers.get(partition);
-            table.row(
-                    partition.topic(),
-                    partition.partition(),
-                    offset,
-                    ends.get(partition),
-                    offset == null || !ends.containsKey(partition) ? null : ends.get(partition) - offset,
-                    reader == null ? null : reader.clientId(),
-                    reader == null ? null : reader.host());
-        }
+        var table = call.has(MEMBERS) ? GroupTables.members(group) : GroupTables.partitions(call, group);
         if (!call.wantsJson()) {
             int members = group.members().size();
+            boolean isOfConsumers = !group.isShareGroup() && !group.type().equals(GroupDescription.STREAMS);
+            String kind = isOfConsumers ? "group " : group.type() + " group ";
             call.out()
-                    .println("group " + Escapes.name(group.id()) + ", " + group.state() + ", " + members
+                    .println(kind + Escapes.name(group.id()) + ", " + group.state() + ", " + members
                             + (members == 1 ? " member" : " members") + ", coordinated by broker " + group.coordinator()
                             + "\n");
         }
@@ -131,16 +117,13 @@ final class GroupCommands {
                 call.topics().offsets(partitions, Topics.LATEST),
                 call.streams().err()::println);
         var offsets = Position.isOffset(to) ? reset.toOffset(Position.offset(to)) : reset.toTime(Position.time(to));
-        var group = new GroupOffsets(call.client(), call.topics(), call.words().get(0));
-        var before = group.committed();
-        if (call.has(EXECUTE)) {
-            try {
-                group.commit(offsets);
-            } catch (ApiException e) {
-                throw e.error() == ErrorCode.UNKNOWN_MEMBER_ID
-                        ? new ApiException(e.error(), "The group has members. Stop them first.")
-                        : e;
-            }
+        Map<TopicPartition, Long> before;
+        try {
+            before = move(call, call.words().get(0), offsets);
+        } catch (ApiException e) {
+            throw e.error() == ErrorCode.UNKNOWN_MEMBER_ID || e.error() == ErrorCode.NON_EMPTY_GROUP
+                    ? new ApiException(e.error(), "The group has members. Stop them first.")
+                    : e;
         }
         var table = new Table("topic", "partition", "before", "after");
         offsets.forEach((partition, offset) ->
@@ -150,6 +133,25 @@ final class GroupCommands {
             call.out().flush();
             call.streams().err().println("Nothing was changed: add --execute to do it.");
         }
+    }
+
+    /** Returns the offsets that a group had, and changes them if the user has asked for that. */
+    private static Map<TopicPartition, Long> move(Call call, String id, Map<TopicPartition, Long> offsets) {
+        if (new AnyGroups(call.client()).isShareGroup(id)) {
+            var group = new ShareOffsets(call.client(), id);
+            Map<TopicPartition, Long> before = new HashMap<>();
+            group.stored().forEach((partition, stored) -> before.put(partition, stored.start()));
+            if (call.has(EXECUTE)) {
+                group.alter(offsets);
+            }
+            return before;
+        }
+        var group = new GroupOffsets(call.client(), call.topics(), id);
+        var before = group.committed();
+        if (call.has(EXECUTE)) {
+            group.commit(offsets);
+        }
+        return before;
     }
 
     private static void delete(Call call) {

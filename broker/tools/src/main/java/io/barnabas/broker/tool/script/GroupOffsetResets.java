@@ -96,7 +96,7 @@ final class GroupOffsetResets {
             var offsets = new GroupOffsets(call.client(), call.topics(), group);
             var plan = plan(group, offsets);
             if (call.has("execute") && !plan.isEmpty()) {
-                offsets.commit(plan);
+                commit(offsets, plan);
             }
             plans.put(group, plan);
         }
@@ -111,6 +111,18 @@ final class GroupOffsetResets {
             }
         }
         call.out().println();
+    }
+
+    private static void commit(GroupOffsets offsets, Map<TopicPartition, Long> plan) {
+        try {
+            offsets.commit(plan);
+        } catch (ApiException e) {
+            // Share groups and streams groups are described as missing, so only the commit finds them.
+            throw e.error() == ErrorCode.GROUP_ID_NOT_FOUND || e.error() == ErrorCode.UNKNOWN_MEMBER_ID
+                    ? new ApiException(
+                            e.error(), "Failed altering group offsets for the following partitions: " + plan.keySet())
+                    : e;
+        }
     }
 
     private String state(String group) throws IOException {
