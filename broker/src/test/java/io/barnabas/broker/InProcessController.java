@@ -35,6 +35,7 @@ public final class InProcessController {
         var levels = new TreeMap<>(Map.of(
                 "metadata.version", (short) release.level(),
                 "group.version", (short) release.featureLevel("group.version"),
+                "share.version", (short) release.featureLevel("share.version"),
                 "eligible.leader.replicas.version", (short) release.featureLevel("eligible.leader.replicas.version")));
         return new ControllerConfig(
                 config.nodeId(),

@@ -98,6 +98,11 @@ final class ClientConnection {
         return open;
     }
 
+    /** Whether the broker has not closed the connection either, which the client would learn a little later. */
+    boolean isOpenAtBothEnds() {
+        return open && socket != null && socket.isOpen();
+    }
+
     /** @param whenDone receives the response, or an exception if the connection ends before it arrives */
     @SuppressWarnings("unchecked")
     <R extends ApiMessage> void send(ApiMessage request, int version, BiConsumer<R, IOException> whenDone) {

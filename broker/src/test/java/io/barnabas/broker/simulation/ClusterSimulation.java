@@ -27,7 +27,8 @@ class ClusterSimulation {
     private enum Kind {
         ONE_BROKER(1, "oneBrokerLosesNoAcknowledgedRecords"),
         THREE_BROKERS(3, "threeBrokersLoseNoAcknowledgedRecords"),
-        THREE_BROKERS_WITH_TRANSACTIONS(3, "threeBrokersKeepTransactionsWhole");
+        THREE_BROKERS_WITH_TRANSACTIONS(3, "threeBrokersKeepTransactionsWhole"),
+        THREE_BROKERS_WITH_SHARE_GROUPS(3, "threeBrokersShareRecordsAmongMembers");
 
         private final int brokers;
         private final String test;
@@ -54,6 +55,11 @@ class ClusterSimulation {
     }
 
     @Test
+    void threeBrokersShareRecordsAmongMembers() {
+        run(Kind.THREE_BROKERS_WITH_SHARE_GROUPS, 1, FEW_OF_THREE);
+    }
+
+    @Test
     @Tag("long")
     void nothingIsLostWithManySeeds() {
         run(Kind.ONE_BROKER, FEW + 1, MANY);
@@ -69,6 +75,12 @@ class ClusterSimulation {
     @Tag("long")
     void threeBrokersKeepTransactionsWholeWithManySeeds() {
         run(Kind.THREE_BROKERS_WITH_TRANSACTIONS, FEW_OF_THREE + 1, MANY);
+    }
+
+    @Test
+    @Tag("long")
+    void threeBrokersShareRecordsWithManySeeds() {
+        run(Kind.THREE_BROKERS_WITH_SHARE_GROUPS, FEW_OF_THREE + 1, MANY);
     }
 
     @Test
@@ -123,6 +135,11 @@ class ClusterSimulation {
         private final TransactionHistory transactions;
         /** The name of each producer, with the topic that it uses. */
         private final Map<String, String> transactionalProducers = new TreeMap<>();
+        /** How long the share group of each topic locks records; empty if there are no share groups. */
+        private final Map<String, Long> lockMs = new TreeMap<>();
+
+        private final List<SharedTopic> sharedTopics = new ArrayList<>();
+        private final boolean shares;
 
         Run(EventQueue events, UnexpectedFailures failures, Kind kind) {
             int brokers = kind.brokers;
@@ -131,6 +148,7 @@ class ClusterSimulation {
             this.durable = events.chance(brokers == 1 ? 0.5 : 0.1);
             int minInsyncReplicas = brokers == 1 ? 1 : (int) events.between(1, 2);
             this.cluster = new SimulatedCluster(events, brokers, durable, minInsyncReplicas);
+            this.shares = kind == Kind.THREE_BROKERS_WITH_SHARE_GROUPS;
             this.transactions = kind == Kind.THREE_BROKERS_WITH_TRANSACTIONS ? new TransactionHistory() : null;
             if (transactions != null && !durable) {
                 cluster.whenLossIsPossible(transactions::powerLost);
@@ -140,7 +158,14 @@ class ClusterSimulation {
         void run() {
             long topics = events.between(1, 3);
             for (int i = 0; i < topics; i++) {
-                createTopic("topic" + i);
+                var topic = "topic" + i;
+                if (shares) {
+                    lockMs.put(topic, events.between(1_000, 6_000));
+                    begin(new ShareGroupCreator(
+                            cluster, SharedTopic.groupOf(topic), lockMs.get(topic), () -> createTopic(topic)));
+                } else {
+                    createTopic(topic);
+                }
             }
             plan(events.between(0, 8), cluster::cutConnection);
             boolean alone = cluster.size() == 1;
@@ -179,8 +204,10 @@ class ClusterSimulation {
                 transactionalProducers.forEach((producer, topic) ->
                         audits.add(new TransactionalOffsetAudit(cluster, transactions, producer, topic)));
             }
+            sharedTopics.forEach(topic -> audits.add(new ShareLagAudit(cluster, topic)));
             audits.forEach(client -> client.stepWithin(1));
             await(audits);
+            sharedTopics.forEach(SharedTopic::complete);
             if (auditsTransactions) {
                 transactions.check();
             }
@@ -266,6 +293,9 @@ class ClusterSimulation {
             if (transactions != null) {
                 useTransactions(written);
             }
+            if (shares) {
+                share(new SharedTopic(cluster, written, lockMs.get(topic), durable));
+            }
             begin(new ConfigChanger(cluster, topic, (int) events.between(0, 4)));
             if (cluster.size() > 1) {
                 begin(new Reassigner(cluster, topic, (int) events.between(0, 3)));
@@ -278,12 +308,26 @@ class ClusterSimulation {
             }
         }
 
+        private void share(SharedTopic topic) {
+            if (sharedTopics.isEmpty()) {
+                moveCoordinators("__share_group_state", "__consumer_offsets");
+            }
+            sharedTopics.add(topic);
+            for (long i = events.between(2, 3); i > 0; i--) {
+                ShareMember.start(cluster, "sharer" + i + " of " + topic.name(), topic, CHAOS_NS);
+            }
+        }
+
+        private void moveCoordinators(String... internalTopics) {
+            for (var internal : internalTopics) {
+                begin(new Reassigner(cluster, internal, (int) events.between(0, 6)));
+                begin(new Elector(cluster, internal, (int) events.between(0, 6)));
+            }
+        }
+
         private void useTransactions(List<Target> written) {
             if (transactionalProducers.isEmpty()) {
-                for (var internal : List.of("__transaction_state", "__consumer_offsets")) {
-                    begin(new Reassigner(cluster, internal, (int) events.between(0, 6)));
-                    begin(new Elector(cluster, internal, (int) events.between(0, 6)));
-                }
+                moveCoordinators("__transaction_state", "__consumer_offsets");
             }
             for (long i = events.between(1, 2); i > 0; i--) {
                 var name = "transactional" + clients.size();

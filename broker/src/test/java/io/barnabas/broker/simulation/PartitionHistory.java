@@ -2,6 +2,7 @@ package io.barnabas.broker.simulation;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -78,7 +79,7 @@ final class PartitionHistory {
 
     /** Returns an offset before which the caller deletes all records. They may be missing from now on. */
     long deleteSome(Random random) {
-        var known = byOffset.keySet().stream().sorted().toList();
+        var known = knownOffsets();
         long offset = known.isEmpty() ? 0 : known.get(random.nextInt(known.size()));
         deletedBelow = Math.max(deletedBelow, offset);
         return offset;
@@ -87,6 +88,16 @@ final class PartitionHistory {
     /** The offset after the last record that a client knows. */
     long end() {
         return byOffset.keySet().stream().mapToLong(offset -> offset + 1).max().orElse(0);
+    }
+
+    /** The offsets of all records that a client knows, in ascending order. */
+    List<Long> knownOffsets() {
+        return byOffset.keySet().stream().sorted().toList();
+    }
+
+    /** Whether a client has tried to delete the record at this offset. */
+    boolean mayBeDeleted(long offset) {
+        return offset < deletedBelow;
     }
 
     /** Whether the log may begin at this offset. */

@@ -68,6 +68,19 @@ final class SimulatedCluster {
         properties.put("transaction.state.log.replication.factor", Integer.toString(nodeIds.size()));
         properties.put("transaction.state.log.min.isr", Integer.toString(minInsyncReplicas));
         properties.put("transaction.state.log.num.partitions", "2");
+        properties.put("share.coordinator.state.topic.replication.factor", Integer.toString(nodeIds.size()));
+        properties.put("share.coordinator.state.topic.min.isr", Integer.toString(minInsyncReplicas));
+        properties.put("share.coordinator.state.topic.num.partitions", "2");
+        // Snapshots, pruning and the timeouts of share groups must all happen within a short run.
+        properties.put("share.coordinator.snapshot.update.records.per.snapshot", "10");
+        properties.put("share.coordinator.state.topic.prune.interval.ms", "3000");
+        properties.put("share.coordinator.cold.partition.snapshot.interval.ms", "4000");
+        properties.put("group.share.min.heartbeat.interval.ms", "1000");
+        properties.put("group.share.heartbeat.interval.ms", "1000");
+        properties.put("group.share.min.session.timeout.ms", "5000");
+        properties.put("group.share.session.timeout.ms", "5000");
+        properties.put("group.share.min.record.lock.duration.ms", "1000");
+        properties.put("group.share.max.delivery.count.limit", Integer.toString(SharedTopic.DELIVERY_LIMIT));
         properties.put("num.recovery.threads.per.data.dir", "1");
         // Compaction uses blocking threads, which a simulation cannot run. CompactionSimulation tests it.
         properties.put("log.cleaner.enable", "false");

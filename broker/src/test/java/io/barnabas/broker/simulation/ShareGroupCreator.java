@@ -1,0 +1,58 @@
+package io.barnabas.broker.simulation;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
+import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+
+/** Sets the configs of a share group. If this precedes the creation of a topic, each of its leaders knows them. */
+final class ShareGroupCreator extends SimulatedClient {
+    private static final byte GROUP = 32;
+    private static final int FEWEST_LOCKS = 100;
+
+    private final String groupId;
+    private final long lockMs;
+    private final Runnable whenSet;
+    private boolean done;
+
+    ShareGroupCreator(SimulatedCluster cluster, String groupId, long lockMs, Runnable whenSet) {
+        super(cluster, "configs of " + groupId);
+        this.groupId = groupId;
+        this.lockMs = lockMs;
+        this.whenSet = whenSet;
+    }
+
+    @Override
+    boolean isDone() {
+        return done;
+    }
+
+    @Override
+    void step(ClientConnection open) {
+        var resource = new IncrementalAlterConfigsRequest.AlterConfigsResource()
+                .resourceType(GROUP)
+                .resourceName(groupId);
+        resource.configs().add(config("share.auto.offset.reset", "earliest"));
+        resource.configs().add(config("share.record.lock.duration.ms", lockMs));
+        resource.configs().add(config("share.delivery.count.limit", SharedTopic.DELIVERY_LIMIT));
+        resource.configs().add(config("share.partition.max.record.locks", FEWEST_LOCKS));
+        var request = new IncrementalAlterConfigsRequest();
+        request.resources().add(resource);
+        this.<IncrementalAlterConfigsResponse>call(request, 1, response -> {
+            var answer = response.responses().get(0);
+            done = answer.errorCode() == ErrorCode.NONE.code();
+            if (done) {
+                whenSet.run();
+            } else {
+                log(ErrorCode.of(answer.errorCode()) + " " + answer.errorMessage());
+                stepWithin(500);
+            }
+        });
+    }
+
+    private static IncrementalAlterConfigsRequest.AlterableConfig config(String name, Object value) {
+        return new IncrementalAlterConfigsRequest.AlterableConfig()
+                .name(name)
+                .configOperation((byte) 0)
+                .value(value.toString());
+    }
+}

@@ -1,0 +1,179 @@
+package io.barnabas.broker.simulation;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+
+/**
+ * Checks what the members of one share group are told about one partition.
+ *
+ * <ul>
+ *   <li>One leader never lets two members hold a record at once. Locks are not stored, so they end with a leader epoch.
+ *   <li>A record never returns after its acceptance or rejection was confirmed. The only exception is a former leader
+ *       that has not heard of its successor: it may hand out what the successor has finished.
+ *   <li>Every record is delivered until a member finishes it.
+ * </ul>
+ */
+final class ShareHistory {
+    /** Brokers count whole milliseconds. */
+    private static final long ROUNDING_NS = 2_000_000;
+
+    private final String name;
+    private final long lockNs;
+    private final int deliveryLimit;
+    private final LongPredicate mayBeLost;
+    private final Map<Long, Fate> fates = new HashMap<>();
+
+    /**
+     * A request and its response. The broker acted at some time in between, in one of these leader epochs.
+     *
+     * @param broker stands for the process that answered
+     */
+    record Exchange(Object broker, long sentNs, long receivedNs, int firstEpoch, int lastEpoch) {
+        private boolean hasSameLeaderAs(Exchange other) {
+            return broker.equals(other.broker)
+                    && Math.min(firstEpoch, other.firstEpoch) == Math.max(lastEpoch, other.lastEpoch);
+        }
+    }
+
+    /** One delivery of a record to a member. */
+    final class Hold {
+        private final String member;
+        private final long offset;
+        private final int deliveryCount;
+        private final Exchange fetch;
+        private final BooleanSupplier isConnected;
+        /** The lock cannot have begun before this time. */
+        private long lockedNs;
+
+        private boolean isGivenUp;
+
+        private Hold(String member, long offset, int deliveryCount, Exchange fetch, BooleanSupplier isConnected) {
+            this.member = member;
+            this.offset = offset;
+            this.deliveryCount = deliveryCount;
+            this.fetch = fetch;
+            this.isConnected = isConnected;
+            this.lockedNs = fetch.sentNs;
+        }
+
+        long offset() {
+            return offset;
+        }
+
+        int deliveryCount() {
+            return deliveryCount;
+        }
+
+        private boolean isCertainAt(long nowNs) {
+            return !isGivenUp && nowNs < lockedNs + lockNs - ROUNDING_NS && isConnected.getAsBoolean();
+        }
+
+        void renewed(Exchange renewal) {
+            if (isCertainAt(renewal.receivedNs)) {
+                lockedNs = renewal.sentNs;
+            }
+        }
+
+        /** Called before the member sends anything that may end its lock. */
+        void giveUp() {
+            isGivenUp = true;
+        }
+
+        /** Called before the member sends an acceptance or a rejection. */
+        void finishing() {
+            giveUp();
+            fates.get(offset).attempts++;
+        }
+
+        /** Called when the broker says that the member did not hold what it wanted to finish. */
+        void refused() {
+            fates.get(offset).attempts--;
+        }
+
+        /** Called when the broker has confirmed the acceptance or rejection. */
+        void finished(Exchange confirmation) {
+            var fate = fates.get(offset);
+            fate.confirmations.add(confirmation);
+            fate.holds.forEach(hold -> checkNoReturn(hold, confirmation));
+        }
+
+        @Override
+        public String toString() {
+            return "delivery " + deliveryCount + " to " + member + " in " + fetch;
+        }
+    }
+
+    /** What has happened to one record. */
+    private static final class Fate {
+        private final List<Hold> holds = new ArrayList<>();
+        private final List<Exchange> confirmations = new ArrayList<>();
+        /** The acceptances and rejections that may have had an effect. */
+        private int attempts;
+    }
+
+    /** @param mayBeLost whether the record at an offset, or its state, may have been deleted or lost */
+    ShareHistory(String name, long lockNs, int deliveryLimit, LongPredicate mayBeLost) {
+        this.name = name;
+        this.lockNs = lockNs;
+        this.deliveryLimit = deliveryLimit;
+        this.mayBeLost = mayBeLost;
+    }
+
+    /**
+     * Called when a member receives a record.
+     *
+     * @param isConnected whether the connection of its session is still open at both ends
+     */
+    Hold delivered(String member, long offset, int deliveryCount, Exchange fetch, BooleanSupplier isConnected) {
+        var hold = new Hold(member, offset, deliveryCount, fetch, isConnected);
+        var fate = fates.computeIfAbsent(offset, key -> new Fate());
+        if (deliveryCount < 1 || deliveryCount > deliveryLimit) {
+            fail(offset, "has an impossible count: " + hold);
+        }
+        for (var other : fate.holds) {
+            if (fetch.hasSameLeaderAs(other.fetch)
+                    && hold.isCertainAt(fetch.receivedNs)
+                    && other.isCertainAt(fetch.receivedNs)) {
+                fail(offset, "is held twice: " + other + ", and " + hold);
+            }
+        }
+        fate.confirmations.forEach(confirmation -> checkNoReturn(hold, confirmation));
+        fate.holds.add(hold);
+        return hold;
+    }
+
+    private void checkNoReturn(Hold hold, Exchange confirmation) {
+        var fetch = hold.fetch;
+        // A new leader fences the old one before it hands out anything, so the order in time does not matter.
+        boolean byLaterLeader = fetch.firstEpoch > confirmation.lastEpoch;
+        boolean askedLater = fetch.firstEpoch == confirmation.lastEpoch && fetch.sentNs >= confirmation.receivedNs;
+        boolean stillLocked = fetch.hasSameLeaderAs(confirmation)
+                && hold.isCertainAt(Math.max(fetch.receivedNs, confirmation.receivedNs));
+        if (byLaterLeader || askedLater || stillLocked) {
+            fail(hold.offset, "was finished in " + confirmation + ", but there is " + hold);
+        }
+    }
+
+    /** Called with the offsets of all records when the brokers say that the group has no lag. */
+    void complete(Collection<Long> offsets) {
+        for (long offset : offsets) {
+            var fate = fates.get(offset);
+            if (fate == null) {
+                fail(offset, "was never delivered");
+            } else if (fate.attempts == 0 && fate.holds.stream().allMatch(hold -> hold.deliveryCount < deliveryLimit)) {
+                fail(offset, "was not finished by any member, and did not return after " + fate.holds);
+            }
+        }
+    }
+
+    private void fail(long offset, String what) {
+        if (!mayBeLost.test(offset)) {
+            throw new AssertionError("Offset " + offset + " of " + name + " " + what);
+        }
+    }
+}
