@@ -44,6 +44,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * progress.
  */
 final class StreamsApplication implements AutoCloseable {
+    static final String ID = "words";
+
     private static final int PARTITIONS = 2;
     private static final int WORDS = 40;
     private static final Duration WINDOW = Duration.ofSeconds(10);
@@ -96,6 +98,11 @@ final class StreamsApplication implements AutoCloseable {
                     .all()
                     .get();
         }
+        join();
+    }
+
+    /** Starts this instance of an application whose topics exist. */
+    void join() {
         streams.start();
     }
 
@@ -122,7 +129,7 @@ final class StreamsApplication implements AutoCloseable {
                         JoinWindows.ofTimeDifferenceAndGrace(WINDOW, GRACE))
                 .to("paid");
         var settings = new Properties();
-        settings.put(StreamsConfig.APPLICATION_ID_CONFIG, "words");
+        settings.put(StreamsConfig.APPLICATION_ID_CONFIG, ID);
         settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
         settings.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
         settings.put(StreamsConfig.STATE_DIR_CONFIG, folder.toString());
@@ -133,9 +140,12 @@ final class StreamsApplication implements AutoCloseable {
         // Write every change, without a cache.
         settings.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
         settings.put("reconnect.backoff.max.ms", 100);
-        // A stream thread that has failed does not leave the group, so its session must expire soon.
-        settings.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6_000);
-        settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 1_000);
+        // A stream thread that has failed does not leave the group, so its session must expire soon. With the streams
+        // protocol, the broker decides that.
+        if (!"streams".equals(overrides.get(StreamsConfig.GROUP_PROTOCOL_CONFIG))) {
+            settings.put(StreamsConfig.consumerPrefix("session.timeout.ms"), 6_000);
+            settings.put(StreamsConfig.consumerPrefix("heartbeat.interval.ms"), 1_000);
+        }
         settings.putAll(overrides);
         var application = new KafkaStreams(builder.build(), settings);
         application.setUncaughtExceptionHandler(failure -> {
