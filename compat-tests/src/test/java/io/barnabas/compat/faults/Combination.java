@@ -56,11 +56,16 @@ record Combination(Fault fault, Target target) {
         var entrance = nodes.entrance();
         var workloads = new LinkedHashMap<String, Workload>();
         workloads.put("acks=all", new PlainWorkload(entrance, name + "-plain", false));
-        workloads.put("idempotent", new PlainWorkload(entrance, name + "-idempotent", true));
+        var shared = new PlainWorkload(entrance, name + "-idempotent", true);
+        workloads.put("idempotent", shared);
         var transactionalId = nodes.nameCoordinatedBy(roles.coordinators(), "__transaction_state", name + "-id");
         var group = nodes.nameCoordinatedBy(roles.coordinators(), "__consumer_offsets", name + "-offsets");
         workloads.put(
                 "transactional", new TransactionalWorkload(entrance, name + "-transactional", transactionalId, group));
+        var sharers = new ShareReaders(
+                nodes,
+                shared.topic,
+                nodes.nameCoordinatedBy(roles.coordinators(), "__consumer_offsets", name + "-sharers"));
         var readers = new ArrayList<Reader>();
         for (var workload : workloads.values()) {
             nodes.create(workload.topic, Workload.PARTITIONS, replicas);
@@ -70,18 +75,25 @@ record Combination(Fault fault, Target target) {
 
         workloads.values().forEach(Workload::start);
         readers.forEach(Reader::start);
+        sharers.start();
         try {
-            strike(new Scene(
-                    nodes, target, roles.victims().stream().map(nodes::node).toList(), workloads));
-            return judge(nodes, workloads, readers);
+            var victims = roles.victims().stream().map(nodes::node).toList();
+            strike(new Scene(nodes, target, victims, workloads), sharers);
+            var verdicts = judge(nodes, workloads, readers);
+            verdicts.put("share group", sharers.judge(shared.read()));
+            nodes.delete(workloads.values().stream().map(workload -> workload.topic).toList());
+            return verdicts;
         } finally {
+            sharers.stop();
             workloads.values().forEach(Workload::stop);
             readers.forEach(Reader::stop);
         }
     }
 
-    private void strike(Scene scene) throws Exception {
+    private void strike(Scene scene, ShareReaders sharers) throws Exception {
+        sharers.awaitStart();
         scene.awaitSteps();
+        sharers.faultBegins();
         scene.workloads().values().forEach(workload -> workload.history.forgetPauses());
         fault.cause(scene);
         scene.awaitSteps();
@@ -127,7 +139,6 @@ record Combination(Fault fault, Target target) {
                     workload.getKey(),
                     new Verdict(found, history.notes(), Duration.ofNanos(history.longestPauseNanos())));
         }
-        nodes.delete(workloads.values().stream().map(workload -> workload.topic).toList());
         return verdicts;
     }
 

@@ -23,6 +23,7 @@ public final class FaultMatrix {
     static final String RUN = "run";
 
     private static final String ROW = "%-17s %-12s %s%n";
+    private static final String CELLS = "%-12s %-12s %-14s %-12s";
     private static final Duration START = Duration.ofSeconds(60);
     private static final int MOST_NOTES = 5;
 
@@ -82,7 +83,7 @@ public final class FaultMatrix {
                 ROW,
                 "fault",
                 "target",
-                String.format("%-12s %-12s %-14s %s", "acks=all", "idempotent", "transactional", "took"));
+                String.format(CELLS + " %s", "acks=all", "idempotent", "transactional", "share group", "took"));
         int failed = 0;
         for (var combination : selected) {
             if (passed.contains(combination)) {
@@ -122,7 +123,7 @@ public final class FaultMatrix {
                 ROW,
                 combination.fault(),
                 combination.target(),
-                String.format("%-12s %-12s %-14s", cells.toArray()) + " "
+                String.format(CELLS, cells.toArray()) + " "
                         + seconds(Duration.ofNanos(System.nanoTime() - began)));
         verdicts.forEach(FaultMatrix::explain);
         return verdicts.values().stream().allMatch(Combination.Verdict::isGood);

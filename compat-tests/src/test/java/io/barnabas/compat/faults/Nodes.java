@@ -21,12 +21,16 @@ import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Three nodes with replicated topics, and the operations of an operator. */
 final class Nodes implements AutoCloseable {
@@ -42,6 +46,14 @@ final class Nodes implements AutoCloseable {
             Map.entry("transaction.state.log.replication.factor", "3"),
             Map.entry("transaction.state.log.min.isr", "2"),
             Map.entry("transaction.state.log.num.partitions", Integer.toString(COORDINATOR_PARTITIONS)),
+            Map.entry("share.coordinator.state.topic.replication.factor", "3"),
+            Map.entry("share.coordinator.state.topic.min.isr", "2"),
+            Map.entry("share.coordinator.state.topic.num.partitions", "3"),
+            Map.entry("group.share.min.record.lock.duration.ms", Long.toString(ShareReaders.LOCK.toMillis())),
+            Map.entry("group.share.record.lock.duration.ms", Long.toString(ShareReaders.LOCK.toMillis())),
+            Map.entry("group.share.delivery.count.limit", "10"),
+            Map.entry("group.share.min.heartbeat.interval.ms", "500"),
+            Map.entry("group.share.heartbeat.interval.ms", "500"),
             Map.entry("group.initial.rebalance.delay.ms", "0"),
             Map.entry("broker.session.timeout.ms", "3000"),
             Map.entry("broker.heartbeat.interval.ms", "500"),
@@ -133,6 +145,25 @@ final class Nodes implements AutoCloseable {
 
     void delete(Collection<String> topics) throws Exception {
         admin.deleteTopics(topics).all().get(30, TimeUnit.SECONDS);
+    }
+
+    void configureGroup(String group, String key, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(change)))
+                .all()
+                .get(30, TimeUnit.SECONDS);
+    }
+
+    /** The lag of a share group in each of its partitions; −1 where it is unknown. */
+    List<Long> shareLags(String group) throws Exception {
+        return admin
+                .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(group)
+                .get(20, TimeUnit.SECONDS)
+                .values()
+                .stream()
+                .map(offsets -> offsets == null ? -1L : offsets.lag().orElse(-1L))
+                .toList();
     }
 
     void electPreferredLeaders() throws Exception {
