@@ -83,8 +83,7 @@ public final class Bench {
             System.out.println("This machine is busy (load " + load + "): trust CPU figures, not rates or latencies.");
         }
         var loads = loads().stream().filter(one -> isWanted(one.name())).toList();
-        var joins = Stream.of("classic", "consumer")
-                .map(GroupJoin::new)
+        var joins = Stream.of(new GroupJoin("classic"), new GroupJoin("consumer"), new ShareFirstRecord())
                 .filter(one -> isWanted(one.name()))
                 .toList();
         if (!loads.isEmpty() || !joins.isEmpty() || isWanted("latency")) {
@@ -98,6 +97,7 @@ public final class Bench {
         fresh("cluster-idle", FreshStart::idleCluster, 0);
         fresh("partitions-1000", FreshStart::thousandPartitions, 1);
         fresh("partitions-5000", FreshStart::fiveThousandPartitions, 0);
+        fresh(ShareMemory.NAME, (product, folder, into) -> ShareMemory.run(product, folder, into, scaled(100)), 0);
         fresh("restart", Restart::afterKill, 0);
         fresh("failover", Failover::run, 0);
         fresh("catch-up", (product, folder, into) -> CatchUp.coldData(product, folder, into, warmUp), 0);
@@ -142,6 +142,9 @@ public final class Bench {
         loads.add(new ClusterProduce("single-produce-default", 16 * 1024, scaled(250_000)));
         loads.add(new ClientConsume(1024, scaled(500_000)));
         loads.add(new ClientConsume(100, scaled(3_000_000)));
+        loads.add(ShareConsume.withDefaults(1, scaled(2_000_000)));
+        loads.add(ShareConsume.withDefaults(8, scaled(2_000_000)));
+        loads.add(ShareConsume.onePerPoll(8, scaled(50_000)));
         return loads;
     }
 
@@ -150,7 +153,7 @@ public final class Bench {
     }
 
     /** Runs loads on both brokers in turn; one is idle while the other works. */
-    private void loaded(List<Load> loads, List<GroupJoin> joins) throws Exception {
+    private void loaded(List<Load> loads, List<Trial> joins) throws Exception {
         try (var other = Contender.started(baseline, home.resolve("other"));
                 var ours = Contender.started(Product.BARNABAS, home.resolve("barnabas"))) {
             var contenders = List.of(other, ours);
@@ -253,7 +256,7 @@ public final class Bench {
         }
     }
 
-    private void joined(GroupJoin join, List<Contender> contenders) throws Exception {
+    private void joined(Trial join, List<Contender> contenders) throws Exception {
         for (var contender : contenders) {
             join.prepare(contender);
         }

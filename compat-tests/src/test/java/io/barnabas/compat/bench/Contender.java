@@ -2,6 +2,7 @@ package io.barnabas.compat.bench;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -149,6 +150,20 @@ final class Contender implements AutoCloseable {
             }
         }
         return pauses;
+    }
+
+    /** The size of the objects that the first node still uses after a full collection. */
+    double liveHeapMib() throws IOException {
+        var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        var process = new ProcessBuilder(jcmd, Long.toString(nodes.get(0).pid()), "GC.class_histogram")
+                .redirectErrorStream(true)
+                .start();
+        var histogram = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(histogram);
+        if (!total.find()) {
+            throw new IOException("jcmd did not print the size of the heap: " + histogram);
+        }
+        return Long.parseLong(total.group(1)) / (1024.0 * 1024);
     }
 
     Product product() {

@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
  * with the default settings of clients and brokers. Most of this time is waiting. The work of the clients is the same
  * with both products, so it makes the difference look smaller.
  */
-final class GroupJoin {
+final class GroupJoin implements Trial {
     private static final int MEMBERS = 50;
     private static final int PARTITIONS_EACH = 2;
     private static final int PARTITIONS = MEMBERS * PARTITIONS_EACH;
@@ -34,17 +34,20 @@ final class GroupJoin {
         this.protocol = protocol;
     }
 
-    String name() {
+    @Override
+    public String name() {
         return "group-join-" + protocol;
     }
 
-    void prepare(Contender contender) throws Exception {
+    @Override
+    public void prepare(Contender contender) throws Exception {
         Topics.create(contender, name(), PARTITIONS);
         Topics.awaitCoordinators(contender);
         settledS(contender);
     }
 
-    void run(Contender contender, Figures figures) throws Exception {
+    @Override
+    public void run(Contender contender, Figures figures) throws Exception {
         double before = contender.cpu().withoutJitS();
         figures.add(name() + ", settled, s", contender.product(), settledS(contender));
         figures.add(

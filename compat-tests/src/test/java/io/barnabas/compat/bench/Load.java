@@ -39,6 +39,7 @@ interface Load {
     enum Unit {
         REQUEST("broker CPU, µs per request", "requests/s", 1e6),
         TRANSACTION("broker CPU, µs per transaction", "transactions/s", 1e6),
+        RECORD("broker CPU, µs per record", "records/s", 1e6),
         GIB("broker CPU, s per GiB", "GiB/s", 1);
 
         final String cpu;
