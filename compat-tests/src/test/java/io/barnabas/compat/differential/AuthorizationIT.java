@@ -27,6 +27,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -58,8 +60,10 @@ class AuthorizationIT {
     private static final Rights NONE = Rights.only(List.of());
     private static final Rights FEW = Rights.only(List.of(
             new Right(AclOperation.READ, ResourceType.GROUP, BY_REGEX),
+            new Right(AclOperation.READ, ResourceType.GROUP, BY_REGEX + GuardedStreamsRequests.OF_STREAMS),
             new Right(AclOperation.READ, ResourceType.GROUP, GROUP),
             new Right(AclOperation.DESCRIBE, ResourceType.GROUP, SECRET + GuardedRequests.OF_CONSUMERS),
+            new Right(AclOperation.DESCRIBE, ResourceType.GROUP, SECRET + GuardedStreamsRequests.OF_STREAMS),
             new Right(AclOperation.DESCRIBE, ResourceType.TOPIC, TOPIC),
             new Right(AclOperation.DESCRIBE, ResourceType.TOPIC, MISSING),
             new Right(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, TRANSACTION)));
@@ -109,6 +113,9 @@ class AuthorizationIT {
                 Map.entry("delegation.token.secret.key", "key"),
                 Map.entry("offsets.topic.num.partitions", "1"),
                 Map.entry("transaction.state.log.num.partitions", "1"),
+                Map.entry("group.streams.session.timeout.ms", "600000"),
+                Map.entry("group.streams.max.session.timeout.ms", "600000"),
+                Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
                 Map.entry("group.consumer.session.timeout.ms", "600000"),
                 Map.entry("group.consumer.max.session.timeout.ms", "600000"));
     }
@@ -176,6 +183,22 @@ class AuthorizationIT {
                 return !assigned.isEmpty();
             });
             assertEquals(List.of(cluster.id(TOPIC)), assigned);
+        }
+    }
+
+    @Test
+    @Order(1)
+    void aStreamsGroupCreatesNoTopicThatItsMemberMayNotCreate() {
+        var join = GuardedStreamsRequests.join(BY_REGEX + GuardedStreamsRequests.OF_STREAMS, TOPIC);
+        var changelog = new StreamsGroupHeartbeatRequestData.TopicInfo().setName(MISSING);
+        join.topology().subtopologies().get(0).setStateChangelogTopics(List.of(changelog));
+        for (var cluster : CLUSTERS.values()) {
+            StreamsGroupHeartbeatResponseData answer =
+                    cluster.session(FEW, Listener.BROKER).quietly(join, 1);
+            assertEquals(
+                    "Internal topics are missing: nothing; Unauthorized to CREATE on topics nothing.",
+                    answer.status().get(0).statusDetail());
+            cluster.session(FEW, Listener.BROKER).quietly(join.duplicate().setMemberEpoch(-1).setTopology(null), 1);
         }
     }
 

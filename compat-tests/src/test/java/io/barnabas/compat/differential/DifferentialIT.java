@@ -130,6 +130,8 @@ class DifferentialIT {
                         ConsumerOptionScenarios.all(),
                         MigrationScenarios.all(),
                         MixedGroupScenarios.all(),
+                        StreamsGroupScenarios.all(),
+                        StreamsTopologyScenarios.all(),
                         GroupSettingScenarios.all(),
                         ConsumerOptionScenarios.onBrokersWithARack())
                 .flatMap(List::stream)

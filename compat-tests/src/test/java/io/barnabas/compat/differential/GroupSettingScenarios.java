@@ -27,7 +27,10 @@ import static io.barnabas.compat.differential.MigrationScenarios.subscription;
 
 /** Broker settings that forbid something or set a limit. The scenarios for each setting have their own brokers. */
 final class GroupSettingScenarios {
-    private static final Map<String, String> STRICT = Map.of(
+    static final Map<String, String> STRICT = Map.of(
+            "group.streams.max.size", "2",
+            "group.streams.topology.description.plugin.class",
+                    "org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin",
             "group.consumer.migration.policy", "disabled",
             "group.consumer.assignors", "range",
             "offset.metadata.max.bytes", "10");

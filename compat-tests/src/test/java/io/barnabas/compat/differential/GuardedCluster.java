@@ -60,6 +60,8 @@ final class GuardedCluster implements AutoCloseable {
         }
         join(admin, GROUP + GuardedRequests.OF_CONSUMERS, TOPIC);
         join(admin, SECRET + GuardedRequests.OF_CONSUMERS, SECRET);
+        admin.quietly(GuardedStreamsRequests.join(GROUP + GuardedStreamsRequests.OF_STREAMS, TOPIC), 1);
+        admin.quietly(GuardedStreamsRequests.join(SECRET + GuardedStreamsRequests.OF_STREAMS, SECRET), 1);
         begin(admin, TRANSACTION);
         begin(admin, SECRET);
         admin.quietly(GuardedRequests.createToken(GuardedRequests.TOKEN_OWNER), 3);

@@ -118,7 +118,10 @@ final class StreamsHeartbeats {
     private static Cause causeOfNewEpoch(
             Admission admission, StreamsGroupHeartbeatRequest request, StreamsConfig.OfGroup settings) {
         var known = admission.known;
-        if (known == null) {
+        // A member lacks a target if the batch with its new group epoch was lost.
+        if (known == null
+                || (!admission.group.hasTarget(known.id())
+                        && admission.group.generation() <= admission.group.targetEpoch())) {
             return Cause.MEMBER_JOINED;
         }
         var recorded = admission.group.metadata();
@@ -153,7 +156,14 @@ final class StreamsHeartbeats {
         if (converts) {
             records.add(GroupRecords.groupGone(group.id()));
         }
-        // In this order, the group is sound even if only the first of several batches is committed.
+        if (admission.returns()) {
+            records.addAll(of.memberGone(known.id()));
+            records.add(of.profile(request.memberId(), admission.profile));
+            records.add(of.target(request.memberId(), group.target(known.id())));
+            records.add(of.progress(request.memberId(), known.progress().returned()));
+        } else if (known == null || !admission.profile.equals(known.profile())) {
+            records.add(of.profile(request.memberId(), admission.profile));
+        }
         if (group.topology() == null) {
             records.add(of.topology(admission.topology));
         }
@@ -162,14 +172,6 @@ final class StreamsHeartbeats {
                     .metadataHash(admission.topicsHash)
                     .validatedTopologyEpoch(validatedEpoch(admission))
                     .lastAssignmentConfigs(settings.recorded())));
-        }
-        if (admission.returns()) {
-            records.addAll(of.memberGone(known.id()));
-            records.add(of.profile(request.memberId(), admission.profile));
-            records.add(of.target(request.memberId(), group.target(known.id())));
-            records.add(of.progress(request.memberId(), known.progress().returned()));
-        } else if (known == null || !admission.profile.equals(known.profile())) {
-            records.add(of.profile(request.memberId(), admission.profile));
         }
         return records;
     }
