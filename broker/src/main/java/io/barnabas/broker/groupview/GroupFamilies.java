@@ -51,6 +51,7 @@ public final class GroupFamilies implements Supplier<List<Family>> {
                 Count.CLASSIC_REBALANCES);
         meter(families, "consumer_group_rebalance", "rebalances of consumer groups", Count.CONSUMER_REBALANCES);
         meter(families, "share_group_rebalance", "rebalances of share groups", Count.SHARE_REBALANCES);
+        meter(families, "streams_group_rebalance", "rebalances of streams groups", Count.STREAMS_REBALANCES);
         loads(families);
         return families;
     }
@@ -92,8 +93,10 @@ public final class GroupFamilies implements Supplier<List<Family>> {
         long assigning = totals.get(Count.CONSUMER_ASSIGNING);
         long reconciling = totals.get(Count.CONSUMER_RECONCILING);
         long stable = totals.get(Count.CONSUMER_STABLE);
+        long streams = streamsGroups(families);
         families.add(Family.gauge(COORDINATOR + "group_count", "Groups by protocol", "protocol")
                 .add(classic(), "classic")
+                .add(streams, "streams")
                 .add(totals.get(Count.SHARE_EMPTY) + totals.get(Count.SHARE_STABLE), "share")
                 .add(empty + assigning + reconciling + stable, "consumer"));
         families.add(Family.gauge(COORDINATOR + "share_group_count", "Share groups by state", "state")
@@ -114,6 +117,24 @@ public final class GroupFamilies implements Supplier<List<Family>> {
                 .add(reconciling, "Reconciling")
                 .add(stable, "Stable")
                 .add(0, "Dead"));
+    }
+
+    /** Returns their number. */
+    private long streamsGroups(List<Family> families) {
+        var totals = groups.totals();
+        long empty = totals.get(Count.STREAMS_EMPTY);
+        long notReady = totals.get(Count.STREAMS_NOT_READY);
+        long assigning = totals.get(Count.STREAMS_ASSIGNING);
+        long reconciling = totals.get(Count.STREAMS_RECONCILING);
+        long stable = totals.get(Count.STREAMS_STABLE);
+        families.add(Family.gauge(COORDINATOR + "streams_group_count", "Streams groups by state", "state")
+                .add(empty, "Empty")
+                .add(notReady, "NotReady")
+                .add(assigning, "Assigning")
+                .add(reconciling, "Reconciling")
+                .add(stable, "Stable")
+                .add(0, "Dead"));
+        return empty + notReady + assigning + reconciling + stable;
     }
 
     private void meter(List<Family> families, String name, String what, Count count) {

@@ -27,7 +27,7 @@ class ConfigurationDocTest {
                             + " client.quota.callback.class ssl.engine.factory.class security.providers"),
             new Subject("replication quotas", "replication.quota.window.* alter.log.dirs.replication.quota.window.*"),
             new Subject("share groups", "group.share.* share.fetch.purgatory.purge.interval.requests"),
-            new Subject("streams groups", "group.streams.*"),
+            new Subject("assignors of streams groups", "group.streams.assignors"),
             new Subject(
                     "tiered storage",
                     "remote.* log.local.retention.* log.remote.* follower.fetch.last.tiered.offset.enable"),

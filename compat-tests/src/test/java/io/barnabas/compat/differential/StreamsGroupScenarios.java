@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Endpoint;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 
 /** Members of streams groups (KIP-1071), their offsets and their administration. */
@@ -109,7 +110,9 @@ final class StreamsGroupScenarios {
         hear(session, join(session, "b"));
         describe(session);
         hear(session, stay(session, "a", 2));
-        hear(session, owning(session, "a", 2, 0, 1, 2, 3));
+        // Only Barnabas repeats the tasks to a member that reports others.
+        StreamsGroupHeartbeatResponseData revoking = session.quietly(owning(session, "a", 2, 0, 1, 2, 3), 1);
+        session.transcript().note("error " + revoking.errorCode() + ", epoch " + revoking.memberEpoch());
         hear(session, stay(session, "b", 3));
         describe(session);
         hear(session, owning(session, "a", 2, 0, 1));

@@ -67,9 +67,10 @@ final class Admission {
         return refusal != null ? refusal : findLayout();
     }
 
-    /** Whether a static member returns. */
+    /** Whether a static member returns. One that was fenced and joins again under its member id has never left. */
     boolean returns() {
-        return joins && group.staticMember(request.instanceId()) != null;
+        var former = joins ? group.staticMember(request.instanceId()) : null;
+        return former != null && (former.progress().epoch() == Progress.AWAY || !former.id().equals(request.memberId()));
     }
 
     private Refusal findJoining() {

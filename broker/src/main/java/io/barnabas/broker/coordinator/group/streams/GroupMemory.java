@@ -1,12 +1,11 @@
 package io.barnabas.broker.coordinator.group.streams;
 
 import io.barnabas.broker.coordinator.group.streams.topology.Layout;
-import java.util.concurrent.TimeUnit;
 
 /** What the coordinator knows about a streams group beyond its records. A new coordinator learns it again. */
 final class GroupMemory {
-    private static final long FIRST_REMINDER_MS = TimeUnit.SECONDS.toMillis(30);
-    private static final long LONGEST_REMINDER_MS = TimeUnit.HOURS.toMillis(1);
+    private static final long FIRST_REMINDER_MS = 30_000;
+    private static final long LONGEST_REMINDER_MS = 3_600_000;
 
     /** Null until a heartbeat has computed it. */
     Layout layout;

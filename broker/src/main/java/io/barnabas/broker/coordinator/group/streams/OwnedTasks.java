@@ -22,9 +22,21 @@ final class OwnedTasks {
         return request.activeTasks() != null;
     }
 
-    /** Whether the member may still run one of these tasks in its role. */
-    boolean mayInclude(Map<Task, Role> tasks) {
-        return !areKnown() || find((task, role) -> tasks.get(task) == role).isPresent();
+    /** Whether the member may still run a task that it must give up, in another role than the one it may keep. */
+    boolean mayInclude(Map<Task, Role> revoking, Map<Task, Role> assigned) {
+        return !areKnown()
+                || find((task, role) -> revoking.containsKey(task) && assigned.get(task) != role).isPresent();
+    }
+
+    /** Whether the member says that it runs anything else than exactly these tasks. */
+    boolean differFrom(Map<Task, Role> tasks) {
+        return areKnown()
+                && (!areWithin(tasks)
+                        || tasks.size() != count(request.activeTasks()) + count(request.standbyTasks()) + count(request.warmupTasks()));
+    }
+
+    private static int count(List<TaskIds> owned) {
+        return owned.stream().mapToInt(ids -> ids.partitions().size()).sum();
     }
 
     /** Whether the member certainly runs nothing but these tasks in their roles. */

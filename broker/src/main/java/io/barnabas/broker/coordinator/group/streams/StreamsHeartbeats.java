@@ -49,14 +49,16 @@ final class StreamsHeartbeats {
         var group = admit(admission, request, settings, builder);
         var member = group.member(request.memberId());
         String delay = group.generation() > group.targetEpoch() ? assign(group, settings, builder) : null;
-        reconcile(group, member, new OwnedTasks(request), builder);
+        var owned = new OwnedTasks(request);
+        reconcile(group, member, owned, builder);
         member.timers().startSession(settings.sessionTimeoutMs(), builder);
         StreamsRebalances.settle(group, builder);
         missingTopics.accept(admission.layout.missing());
 
         var answer = new HeartbeatAnswer(group, member, settings);
         boolean tasksChanged = !member.progress().assigned().equals(tasksBefore);
-        if (tasksChanged || request.memberEpoch() == 0) {
+        // After a lost response, a client reports its tasks. Nothing else shows that it has missed new ones.
+        if (tasksChanged || request.memberEpoch() == 0 || owned.differFrom(member.progress().assigned())) {
             answer.addTasks();
         }
         var endpoint = member.profile().endpoint();

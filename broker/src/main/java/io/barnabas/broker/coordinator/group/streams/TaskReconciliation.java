@@ -17,7 +17,7 @@ final class TaskReconciliation {
     static Progress next(StreamsGroup group, StreamsMember member, OwnedTasks owned) {
         var now = member.progress();
         boolean revokes = now.stage() == Stage.UNREVOKED;
-        if (now.hasReached(group.targetEpoch()) || (revokes && owned.mayInclude(now.revoking()))) {
+        if (now.hasReached(group.targetEpoch()) || (revokes && owned.mayInclude(now.revoking(), now.assigned()))) {
             return now;
         }
         var target = group.target(member.id());
@@ -37,7 +37,7 @@ final class TaskReconciliation {
                 revoking.put(task, role);
             }
         });
-        if (!revoking.isEmpty() && owned.mayInclude(revoking)) {
+        if (!revoking.isEmpty() && owned.mayInclude(revoking, assigned)) {
             return step(now, revokes ? now.epoch() + 1 : now.epoch(), Stage.UNREVOKED, assigned, revoking);
         }
         target.forEach((task, role) -> {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The assignor {@code sticky}. The numbers of active tasks of any two members differ by at most one. Within that rule, a
@@ -123,8 +124,8 @@ public final class StickyAssignor {
         evenShare = tasks.size() / seats.size();
         extras = tasks.size() % seats.size();
         var open = giveActive(tasks, lastActive::get);
-        open = giveActive(open, task -> first(withState(task), this::hasRoom));
-        open = giveActive(open, task -> first(besideState(task), this::hasRoom));
+        open = giveActive(open, task -> first(withState(task), best -> true));
+        open = giveActive(open, task -> first(nearState(task), this::hasRoom));
         // Sorted by subtopology, so that each is spread over all processes.
         Collections.sort(open);
         var candidates = new TreeSet<>(instances);
@@ -170,8 +171,7 @@ public final class StickyAssignor {
         for (var task : tasks) {
             Predicate<Seat> fits = seat -> seat.tasks.size() < quota && !seat.instance.tasks.contains(task);
             for (int copy = 0; copy < copies; copy++) {
-                var seat = first(withState(task), fits);
-                seat = seat != null ? seat : first(besideState(task), fits);
+                var seat = first(nearState(task), fits);
                 if (seat == null) {
                     open.add(task);
                 } else {
@@ -196,9 +196,9 @@ public final class StickyAssignor {
         return withState.getOrDefault(task, List.of());
     }
 
-    /** The least loaded member of each process that has the task's state. */
-    private List<Seat> besideState(Task task) {
-        return withState(task).stream().map(seat -> seat.instance.seats.first()).toList();
+    /** Each member that has the task's state, followed by the least loaded member of its process. */
+    private List<Seat> nearState(Task task) {
+        return withState(task).stream().flatMap(seat -> Stream.of(seat, seat.instance.seats.first())).toList();
     }
 
     private static <T> T first(Collection<T> candidates, Predicate<T> test) {
