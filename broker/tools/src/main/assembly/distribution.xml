@@ -39,6 +39,7 @@
         <include>performance.md</include>
         <include>recovery.md</include>
         <include>security.md</include>
+        <include>streams-groups.md</include>
         <include>tools.md</include>
         <include>web-page.md</include>
         <include>images/web-page*.png</include>

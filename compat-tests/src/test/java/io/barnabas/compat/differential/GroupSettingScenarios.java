@@ -41,7 +41,7 @@ final class GroupSettingScenarios {
      */
     private static final Map<String, String> EXPIRING = Map.of("offsets.retention.check.interval.ms", "500");
 
-    private static final Map<String, String> CLASSIC_ONLY = Map.of(
+    static final Map<String, String> CLASSIC_ONLY = Map.of(
             "group.coordinator.rebalance.protocols", "classic",
             "group.initial.rebalance.delay.ms", "700");
 

@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Endpoint;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
@@ -51,6 +52,7 @@ final class StreamsGroupScenarios {
                 new Scenario("streams-offsets-in-transactions", StreamsGroupScenarios::offsetsInTransactions),
                 new Scenario("streams-administration", StreamsGroupScenarios::administration),
                 new Scenario("streams-and-other-protocols", StreamsGroupScenarios::otherProtocols),
+                new Scenario("streams-off", GroupSettingScenarios.CLASSIC_ONLY, StreamsGroupScenarios::off),
                 new Scenario("streams-full", GroupSettingScenarios.STRICT, StreamsGroupScenarios::full));
     }
 
@@ -295,6 +297,14 @@ final class StreamsGroupScenarios {
         session.call(fetch(session, "a", 2), 9);
         ConsumerGroupSteps.hear(session, ConsumerGroupSteps.join(session, "c").setGroupId(session.name("h")), 1);
         hear(session, join(session, "a").setGroupId(session.name("h")));
+    }
+
+    /** Only Barnabas says why. */
+    private static void off(Session session) {
+        StreamsGroupHeartbeatResponseData joined = session.quietly(join(session, "a"), 1);
+        StreamsGroupDescribeResponseData described =
+                session.quietly(new StreamsGroupDescribeRequestData().setGroupIds(List.of(session.name("g"))), 1);
+        session.transcript().note(joined.errorCode() + " " + described.groups().get(0).errorCode());
     }
 
     private static void full(Session session) {
