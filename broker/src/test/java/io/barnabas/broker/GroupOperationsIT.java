@@ -352,8 +352,8 @@ class GroupOperationsIT {
                         "kafka_coordinator_group_" + (name.getType() + "_" + name.getName()).toLowerCase(Locale.ROOT));
             }
         }
-        // Leave out groups of unsupported types, and metrics of Kafka's own threads and buffers.
-        expected.removeIf(name -> Pattern.compile("share|streams|_event_|_batch_|_background_|thread_idle")
+        // Leave out the metrics of Kafka's plugins, threads and buffers.
+        expected.removeIf(name -> Pattern.compile("_topology_description_|_event_|_batch_|_background_|thread_idle")
                 .matcher(name)
                 .find());
         var found = get("/metrics")
