@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.message.ShareGroupHeartbeatRequest;
@@ -35,16 +36,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Share groups in a running broker, with its share coordinator. */
 class ShareGroupsIT {
     private static final Map<String, String> SETTINGS =
-            Map.of("offsets.topic.num.partitions", "2", "share.coordinator.state.topic.num.partitions", "2");
+            Map.of("admin.listeners", AdminPages.ANY_PORT);
 
     @TempDir
     static Path folder;
 
+    private static AdminPages pages;
     private static TestBroker broker;
     private static Admin admin;
 
     @BeforeAll
     static void start() throws Exception {
+        pages = new AdminPages();
         broker = TestBroker.start(folder, SETTINGS);
         admin = Admin.create(broker.clientSettings());
         assertEquals(Map.of(), offsets("none"));
@@ -54,6 +57,7 @@ class ShareGroupsIT {
     static void stop() {
         admin.close();
         broker.close();
+        pages.close();
     }
 
     private static void topic(String name, int partitions) throws Exception {
@@ -149,5 +153,25 @@ class ShareGroupsIT {
         var left = admin.listShareGroupOffsets(named).partitionsToOffsetInfo("gone").get();
         assertEquals(Collections.singletonMap(partition, null), left);
         assertTrue(admin.listGroups().all().get().stream().noneMatch(group -> group.groupId().equals("gone")));
+    }
+
+    private static double metric(String series) throws Exception {
+        String start = "kafka_server_group_coordinator_metrics_" + series + " ";
+        var line = pages.get("/metrics").body().lines().filter(any -> any.startsWith(start));
+        return Double.parseDouble(line.findAny().orElseThrow().substring(start.length()));
+    }
+
+    @Test
+    void groupsAndRebalancesAreCounted() throws Exception {
+        topic("counted", 1);
+        double groups = metric("group_count{protocol=\"share\",}");
+        double empty = metric("share_group_count{state=\"Empty\",}");
+        double rebalances = metric("share_group_rebalance_count");
+        joinUntilAssigned("counted", "counted", 1);
+        heartbeat("counted", -1, "counted");
+
+        assertEquals(groups + 1, metric("group_count{protocol=\"share\",}"));
+        assertEquals(empty + 1, metric("share_group_count{state=\"Empty\",}"));
+        assertEquals(rebalances + 2, metric("share_group_rebalance_count"));
     }
 }

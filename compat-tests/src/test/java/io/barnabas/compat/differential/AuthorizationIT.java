@@ -113,6 +113,9 @@ class AuthorizationIT {
                 Map.entry("delegation.token.secret.key", "key"),
                 Map.entry("offsets.topic.num.partitions", "1"),
                 Map.entry("transaction.state.log.num.partitions", "1"),
+                Map.entry("group.share.session.timeout.ms", "600000"),
+                Map.entry("group.share.max.session.timeout.ms", "600000"),
+                Map.entry("share.coordinator.state.topic.num.partitions", "1"),
                 Map.entry("group.streams.session.timeout.ms", "600000"),
                 Map.entry("group.streams.max.session.timeout.ms", "600000"),
                 Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
@@ -283,6 +286,10 @@ class AuthorizationIT {
 
     /** Refusals are compared in full. A user who may do almost everything sees internal topics, in Kafka's own order. */
     private static String line(Listener listener, GuardedRequest request, int version, Rights rights, String answer) {
+        if (request.api() == ApiMessageType.ALTER_SHARE_GROUP_OFFSETS) {
+            // Kafka reveals the id of a topic that it refuses.
+            answer = answer.replaceAll("\"topicId\":\"[^\"]*\"", "");
+        }
         boolean isRough =
                 !isRefusal(answer) && (request.isRough() || !rights.denied().isEmpty());
         return listener + " " + request.api() + " v" + version + ", " + request.name() + " with " + rights + ":"

@@ -29,6 +29,8 @@ final class Comparisons {
     private static final Map<String, String> SETTINGS = Map.of(
             "group.max.size", "4",
             "group.consumer.max.size", "3",
+            "group.share.max.size", "4",
+            "group.share.assignment.interval.ms", "0",
             "group.min.session.timeout.ms", "300",
             "group.consumer.min.session.timeout.ms", "500",
             "group.consumer.min.heartbeat.interval.ms", "100",

@@ -133,6 +133,7 @@ class DifferentialIT {
                         StreamsGroupScenarios.all(),
                         StreamsTopologyScenarios.all(),
                         GroupSettingScenarios.all(),
+                        ShareMemberScenarios.all(),
                         ConsumerOptionScenarios.onBrokersWithARack())
                 .flatMap(List::stream)
                 .toList();

@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -60,6 +61,11 @@ final class GuardedCluster implements AutoCloseable {
         }
         join(admin, GROUP + GuardedRequests.OF_CONSUMERS, TOPIC);
         join(admin, SECRET + GuardedRequests.OF_CONSUMERS, SECRET);
+        Session.await("an assignment in a share group", () -> {
+            ShareGroupHeartbeatResponseData answer = admin.quietly(GuardedShareGroups.join(GROUP, TOPIC), 1);
+            return answer.assignment() != null
+                    && !answer.assignment().topicPartitions().isEmpty();
+        });
         admin.quietly(GuardedStreamsRequests.join(GROUP + GuardedStreamsRequests.OF_STREAMS, TOPIC), 1);
         admin.quietly(GuardedStreamsRequests.join(SECRET + GuardedStreamsRequests.OF_STREAMS, SECRET), 1);
         begin(admin, TRANSACTION);

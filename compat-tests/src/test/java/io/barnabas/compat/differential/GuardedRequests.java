@@ -146,6 +146,7 @@ final class GuardedRequests {
         all.records();
         all.metadata();
         all.members();
+        all.requests.addAll(GuardedShareGroups.about(all.group, all.topic));
         all.requests.addAll(GuardedStreamsRequests.about(subjects));
         all.transactions();
         all.offsets();

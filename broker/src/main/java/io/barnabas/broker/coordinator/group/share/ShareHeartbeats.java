@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.broker.coordinator.DecisionBuilder;
+import io.barnabas.broker.coordinator.group.share.Initializations.Start;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.Cause;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig.Pace;
@@ -146,14 +147,19 @@ final class ShareHeartbeats {
         } else if (resubscribed) {
             rebalances.begin(group, topics, Cause.SUBSCRIPTION_CHANGED, "member " + before.id(), builder);
         }
-        var refusal = group.checkedVersion() == topics.changeVersion() ? null : catchUp(group, topics, builder);
-        if (refusal != null) {
-            return refused(refusal);
-        }
+        var missing = group.checkedVersion() == topics.changeVersion() ? List.<Start>of() : catchUp(group, topics, builder);
         if (group.targetEpoch() < group.generation() && ShareRebalances.waitMs(group, pace, builder.epochMs()) == 0) {
             rebalances.assign(group, topics, builder);
         }
         var after = reconcile(group, group.member(before.id()), resubscribed, topics, builder);
+        if (missing.isEmpty()) {
+            ShareRebalances.settle(group, builder);
+        } else if (!group.queue().isBusy() && builder.steadyMs() >= group.queue().retryMs()) {
+            var refusal = initializations.begin(group, missing, (failures, later) -> {}, builder);
+            if (refusal != null) {
+                return refused(refusal);
+            }
+        }
         var response = new ShareGroupHeartbeatResponse()
                 .memberId(after.id())
                 .memberEpoch(after.epoch())
@@ -165,21 +171,18 @@ final class ShareHeartbeats {
         return response;
     }
 
-    /** Follows changes of the topics and of the partitions that have state. */
-    private Refusal catchUp(ShareGroup group, Topics topics, DecisionBuilder builder) {
+    /** Follows changes of the topics and of the partitions that have state. Returns those that still need it. */
+    private List<Start> catchUp(ShareGroup group, Topics topics, DecisionBuilder builder) {
         if (rebalances.hash(group, topics) != group.metadataHash()) {
             rebalances.begin(group, topics, Cause.TOPICS_CHANGED, "subscribed topics changed", builder);
         } else if (group.targetEpoch() >= group.generation() && !ShareRebalances.isTargetComplete(group, topics)) {
             rebalances.begin(group, topics, Cause.TOPICS_CHANGED, "partitions were initialized", builder);
         }
-        var queue = group.queue();
         var missing = Initializations.missing(group, topics);
         if (missing.isEmpty()) {
             group.checkedVersion(topics.changeVersion());
-        } else if (!queue.isBusy() && builder.steadyMs() >= queue.retryMs()) {
-            return initializations.begin(group, missing, (failures, later) -> {}, builder);
         }
-        return null;
+        return missing;
     }
 
     private ShareMember reconcile(
@@ -194,7 +197,6 @@ final class ShareHeartbeats {
         var next = member.withProgress(group.targetEpoch(), moves ? member.epoch() : member.previousEpoch(), assigned);
         if (!next.equals(member)) {
             parts.writer().write(List.of(ShareRecords.progress(group.id(), next)), builder);
-            ShareRebalances.settle(group, builder);
         }
         return next;
     }

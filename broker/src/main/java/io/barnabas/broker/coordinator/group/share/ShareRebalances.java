@@ -116,7 +116,6 @@ final class ShareRebalances {
     /** Reports the end of a rebalance, if all members have reached the group's epoch. */
     static void settle(ShareGroup group, DecisionBuilder builder) {
         if (group.isRebalancing()
-                && !group.queue().isBusy()
                 && group.members().stream().allMatch(member -> member.epoch() == group.generation())) {
             group.settle();
             builder.effect(group.notice(Notice.Kind.STABILIZED, "all members have their assignment"));

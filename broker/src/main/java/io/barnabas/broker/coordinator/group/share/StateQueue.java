@@ -60,7 +60,12 @@ final class StateQueue {
         sequel = null;
         pauseMs = failures.isEmpty() ? 0 : Math.min(LONGEST_PAUSE_MS, Math.max(SHORTEST_PAUSE_MS, 2 * pauseMs));
         retryMs = builder.steadyMsIn(pauseMs);
-        failures.values().forEach(failure -> used(failure.storedEpoch()));
+        for (var failure : failures.values()) {
+            // A group must not jump so far that its epoch could overflow.
+            if (failure.storedEpoch() < Integer.MAX_VALUE / 2) {
+                used(failure.storedEpoch());
+            }
+        }
         next.run(failures, builder);
         while (running == null && !waiting.isEmpty()) {
             waiting.remove().accept(builder);
