@@ -106,6 +106,7 @@ class DifferentialIT {
                         TransactionScenarios.all(),
                         TransactionalWriteScenarios.all(),
                         TransactionalCommitScenarios.all(),
+                        ShareStateScenarios.all(),
                         ReassignmentScenarios.all(),
                         ConfigScenarios.all(),
                         BrokerConfigScenarios.all(),

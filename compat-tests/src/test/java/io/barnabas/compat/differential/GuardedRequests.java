@@ -149,6 +149,7 @@ final class GuardedRequests {
         all.requests.addAll(GuardedShareGroups.about(all.group, all.topic));
         all.requests.addAll(GuardedStreamsRequests.about(subjects));
         all.transactions();
+        ShareStateRequests.guard(all.topicId, all::add);
         all.offsets();
         all.configs();
         all.cluster();

@@ -22,7 +22,8 @@ final class InitializeShareGroupStateHandler extends StateHandler<InitializeShar
 
     @Override
     boolean isIgnored(InitializeShareGroupStateRequest request) {
-        return request.groupId().isEmpty();
+        return request.groupId().isEmpty()
+                || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty());
     }
 
     @Override

@@ -1,0 +1,27 @@
+package io.barnabas.broker.controlplane;
+
+import java.util.HashMap;
+import java.util.Objects;
+
+import io.barnabas.broker.testing.TestBroker;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class InternalTopicTest {
+    @ParameterizedTest
+    @CsvSource({"1, , , 1, 1", "2, , , 2, 1", "3, , , 3, 2", "5, , , 3, 2", "1, 3, , 3, 2", "2, , 2, 2, 2"})
+    void withoutItsOwnKeyShareStateGetsNoMoreReplicasThanOffsets(
+            String ofOffsets, String ownReplicas, String ownMinIsr, int replicas, String minIsr) {
+        var keys = new HashMap<String, String>();
+        keys.put("offsets.topic.replication.factor", ofOffsets);
+        keys.put("share.coordinator.state.topic.replication.factor", ownReplicas);
+        keys.put("share.coordinator.state.topic.min.isr", ownMinIsr);
+        keys.values().removeIf(Objects::isNull);
+        var config = TestBroker.config(keys);
+
+        assertEquals(replicas, InternalTopic.SHARE_STATE.replicas(config));
+        assertEquals(minIsr, InternalTopic.SHARE_STATE.configs(config).get("min.insync.replicas"));
+    }
+}
