@@ -51,7 +51,7 @@ final class BrokerHandlers {
         var forwarding = new Forwarding(context.controller(), cluster, timer);
         var handlers = new ArrayList<Handler<?>>();
         handlers.addAll(replicas.handlers(transactions.verifier()));
-        handlers.addAll(groups.handlers(transactions.coordinator(), transactions.verifier(), autoTopics));
+        handlers.addAll(groups.handlers(transactions.verifier(), autoTopics));
         handlers.addAll(StreamsPart.handlers(context, cluster, groups.coordinator(), forwarding));
         handlers.addAll(transactions.handlers());
         handlers.addAll(share.handlers());

@@ -13,7 +13,6 @@ import io.barnabas.broker.handler.group.GroupHandlers;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.transactions.PartitionVerifier;
-import io.barnabas.broker.transactions.TransactionCoordinator;
 
 /** The part of a broker that coordinates groups. */
 final class GroupsPart {
@@ -47,9 +46,9 @@ final class GroupsPart {
         return shareGroups.handlers();
     }
 
-    List<Handler<?>> handlers(TransactionCoordinator transactions, PartitionVerifier verifier, AutoTopics autoTopics) {
+    List<Handler<?>> handlers(PartitionVerifier verifier, AutoTopics autoTopics) {
         var commits = new TransactionalCommits(coordinator, replicas.partitions(), verifier);
-        return GroupHandlers.all(coordinator, transactions, replicas.cluster(), autoTopics, commits);
+        return GroupHandlers.all(coordinator, replicas.cluster(), autoTopics, commits);
     }
 
     void registerMetrics() {

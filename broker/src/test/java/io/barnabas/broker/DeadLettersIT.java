@@ -15,6 +15,7 @@ import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.share.letters.DeadLetters;
 import io.barnabas.broker.share.letters.DeadLetters.Cause;
 import io.barnabas.broker.share.letters.DeadLetters.Range;
+import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -50,10 +51,13 @@ class DeadLettersIT {
 
     private static TestCluster cluster;
     private static Admin admin;
+    private static AdminPages pages;
 
     @BeforeAll
     static void start(@TempDir Path home) throws Exception {
-        cluster = TestCluster.start(home, Map.of(KEYS + "auto.create.topics.enable", "true"));
+        pages = new AdminPages();
+        cluster = TestCluster.start(
+                home, Map.of(KEYS + "auto.create.topics.enable", "true", "admin.listeners", AdminPages.ANY_PORT));
         admin = Admin.create(client());
     }
 
@@ -61,6 +65,7 @@ class DeadLettersIT {
     static void stop() {
         admin.close();
         cluster.close();
+        pages.close();
     }
 
     /** KAFKA-20771. */
@@ -125,6 +130,7 @@ class DeadLettersIT {
         assertTrue(write(source("created", "dlq.created", true, List.of("a")), rejected(0, 0)));
 
         assertEquals("a", read("dlq.created").get(0).value());
+        assertEquals(1, metric("kafka_server_sharegroupmetrics_deadletterqueuerecordcount_count", "created"));
     }
 
     @Test
@@ -135,8 +141,18 @@ class DeadLettersIT {
         for (var topic : List.of("unprefixed", "dlq.closed")) {
             assertFalse(write(source("to-" + topic, topic, true, List.of("a")), rejected(0, 0)));
             assertEquals(List.of(), read(topic));
+            assertEquals(1, metric("barnabas_dead_letters_lost_total", "to-" + topic));
         }
         assertFalse(letters().enabledFor("a group without configs"));
+    }
+
+    /** The sum over all nodes. */
+    private static double metric(String name, String group) throws Exception {
+        return pages.ofEach(3, "/metrics").stream()
+                .flatMap(String::lines)
+                .filter(line -> line.startsWith(name + "{group=\"" + group + "\""))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
     }
 
     private static DeadLetters letters() {

@@ -14,7 +14,6 @@ import io.barnabas.broker.groups.TransactionalCommits;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.transactions.TransactionCoordinator;
 
 /** All handlers of this package. */
 public final class GroupHandlers {
@@ -22,7 +21,6 @@ public final class GroupHandlers {
 
     public static List<Handler<?>> all(
             GroupCoordinator coordinator,
-            TransactionCoordinator transactions,
             Cluster cluster,
             AutoTopics autoTopics,
             TransactionalCommits commits) {

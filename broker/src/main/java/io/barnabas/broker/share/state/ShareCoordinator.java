@@ -160,7 +160,7 @@ public final class ShareCoordinator {
         var recent = writes.recent(clock.nanoTime());
         var pruned = Family.gauge(
                 prefix + "last_pruned_offset", "Offset before which the log was last deleted", "topic", "partition");
-        new TreeMap<>(prunedOffsets).forEach((number, offset) -> pruned.add(offset, TOPIC, number.toString()));
+        new TreeMap<>(prunedOffsets).forEach((number, offset) -> pruned.add(offset.doubleValue(), TOPIC, number.toString()));
         return List.of(
                 Family.gauge(prefix + "num_partitions", "Partitions of " + TOPIC + " led here", "state")
                         .add(host.active(), "active")
@@ -174,7 +174,7 @@ public final class ShareCoordinator {
                         .add(recent.meanMs()),
                 Family.gauge(prefix + "write_latency_max", "Longest time of a recent write until its commit, in ms")
                         .add(recent.longestMs()),
-                Family.untyped(prefix + "write_total", "Writes of share state").add(writes.total()),
+                Family.untyped(prefix + "write_total", "Writes of share state").add((double) writes.total()),
                 pruned);
     }
 
