@@ -85,7 +85,12 @@ public final class GroupAdmin {
             if (e.error() != ErrorCode.GROUP_ID_NOT_FOUND && e.error() != ErrorCode.UNSUPPORTED_VERSION) {
                 throw e;
             }
-            return describeClassic(group);
+            try {
+                return describeClassic(group);
+            } catch (ApiException second) {
+                // Like Kafka's client, prefer "not a consumer group" to "not a classic group".
+                throw second.error() == e.error() ? e : second;
+            }
         }
     }
 
