@@ -99,6 +99,7 @@ class DifferentialIT {
                         ProduceScenarios.all(),
                         FaultyBatchScenarios.all(),
                         FetchScenarios.all(),
+                        ShareFetchScenarios.all(),
                         OffsetScenarios.all(),
                         LogScenarios.all(),
                         TransactionLogScenarios.all(),

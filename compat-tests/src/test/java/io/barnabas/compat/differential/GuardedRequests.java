@@ -144,6 +144,7 @@ final class GuardedRequests {
     static List<GuardedRequest> about(Subjects subjects) {
         var all = new GuardedRequests(subjects);
         all.records();
+        all.requests.addAll(GuardedShareFetches.about(all.group, all.topic, all.topicId));
         all.metadata();
         all.members();
         all.requests.addAll(GuardedShareGroups.about(all.group, all.topic));

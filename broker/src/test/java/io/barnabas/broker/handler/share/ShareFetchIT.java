@@ -14,6 +14,10 @@ import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.AlterClientQuotasRequest;
+import io.barnabas.protocol.message.AlterClientQuotasResponse;
+import io.barnabas.protocol.message.CreateAclsRequest;
+import io.barnabas.protocol.message.CreateAclsResponse;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.DeleteRecordsRequest;
@@ -33,17 +37,26 @@ import io.barnabas.protocol.message.ReadShareGroupStateSummaryResponse;
 import io.barnabas.protocol.wire.RecordBytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -77,8 +90,10 @@ class ShareFetchIT {
                 logDir,
                 Map.of(
                         "share.coordinator.state.topic.num.partitions", "1",
-                        "share.coordinator.state.topic.replication.factor", "1",
-                        "share.coordinator.state.topic.min.isr", "1",
+                        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "allow.everyone.if.no.acl.found", "true",
+                        "group.share.max.size", "40",
+                        "group.share.max.share.sessions", "40",
                         "transaction.state.log.num.partitions", "1",
                         "group.share.min.record.lock.duration.ms", "1000"));
     }
@@ -372,6 +387,89 @@ class ShareFetchIT {
         var error = ErrorCode.of(
                 member.receive().responses().get(0).partitions().get(0).errorCode());
         assertTrue(error == ErrorCode.NOT_LEADER_OR_FOLLOWER || error == ErrorCode.UNKNOWN_TOPIC_ID, error::toString);
+    }
+
+    @Test
+    void aSessionWhoseRightToTheTopicIsWithdrawnCanNeitherFetchNorAcknowledge() throws Exception {
+        produce(10, 10);
+        var member = member("a");
+        assertEquals("0-9x1", member.fetch(10));
+        var denial = new CreateAclsRequest.AclCreation()
+                .resourceType(ResourceType.TOPIC.code())
+                .resourceName(name)
+                .resourcePatternType(PatternType.LITERAL.code())
+                .principal("User:*")
+                .host("*")
+                .operation(AclOperation.READ.code())
+                .permissionType(AclPermissionType.DENY.code());
+        admin.call(new CreateAclsRequest().creations(List.of(denial)), 3, CreateAclsResponse.class);
+        assertEquals(ErrorCode.TOPIC_AUTHORIZATION_FAILED, member.acknowledge(0, 9, ACCEPT));
+        var refused = member.call(member.request(10, FOR_EVER_MS))
+                .responses()
+                .get(0)
+                .partitions()
+                .get(0);
+        assertEquals(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code(), refused.errorCode());
+        assertEquals(List.of(), refused.acquiredRecords());
+    }
+
+    @Test
+    void aThrottledFetchLocksNothingAndCostsNoDelivery() throws Exception {
+        produce(1000);
+        var quota = new AlterClientQuotasRequest.EntryData()
+                .entity(List.of(new AlterClientQuotasRequest.EntityData()
+                        .entityType("client-id")
+                        .entityName("throttled")))
+                .ops(List.of(new AlterClientQuotasRequest.OpData()
+                        .key("consumer_byte_rate")
+                        .value(100)));
+        admin.call(new AlterClientQuotasRequest().entries(List.of(quota)), 1, AlterClientQuotasResponse.class);
+        var member = member("throttled");
+        var response = member.call(member.request(500, FOR_EVER_MS));
+        assertEquals("", acquired(response));
+        assertTrue(response.throttleTimeMs() > 0);
+        assertEquals("0-999x1", member("b").fetch(500));
+    }
+
+    @Test
+    void aSessionTooManyIsRefusedUntilAnotherEnds() throws Exception {
+        var crowd = member("crowd");
+        for (int i = 0; i < 40; i++) {
+            var request = crowd.request(0, 0).memberId("m" + i).shareSessionEpoch(0);
+            await(() -> crowd.call(request).errorCode() == 0);
+        }
+        var late = member("late");
+        var opening = late.request(0, 1);
+        assertEquals(
+                ErrorCode.SHARE_SESSION_LIMIT_REACHED.code(), late.call(opening).errorCode());
+        crowd.close();
+        await(() -> late.call(opening).errorCode() == 0);
+    }
+
+    @Test
+    void theJavaClientGetsEachRecordAndAReleasedOneAgain() throws Exception {
+        configure("share.auto.offset.reset", "earliest");
+        produce(100, 100, 100);
+        var settings = new Properties();
+        settings.putAll(broker.clientSettings());
+        settings.put("group.id", name);
+        settings.put("share.acknowledgement.mode", "explicit");
+        var accepted = new HashSet<Long>();
+        try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(name));
+            while (accepted.size() < 300) {
+                for (var record : consumer.poll(Duration.ofMillis(100))) {
+                    if (record.offset() % 50 == 7 && record.deliveryCount().orElseThrow() == 1) {
+                        consumer.acknowledge(record, AcknowledgeType.RELEASE);
+                    } else {
+                        assertTrue(accepted.add(record.offset()));
+                        consumer.acknowledge(record, AcknowledgeType.ACCEPT);
+                    }
+                }
+                consumer.commitSync().values().forEach(failure -> assertEquals(Optional.empty(), failure));
+            }
+        }
+        assertEquals(300, storedStart());
     }
 
     private ShareMember member(String id) throws IOException {

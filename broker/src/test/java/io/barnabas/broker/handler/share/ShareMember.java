@@ -24,7 +24,7 @@ final class ShareMember implements AutoCloseable {
     private final String id;
     private final Uuid topicId;
     private int epoch;
-    private int correlationId;
+    private int correlationId = 1_000_000;
 
     ShareMember(int port, String group, String id, Uuid topicId) throws IOException {
         this.client = new RawClient(port);
@@ -64,7 +64,7 @@ final class ShareMember implements AutoCloseable {
     }
 
     void send(ShareFetchRequest request) throws IOException {
-        correlationId = client.send(request, 2);
+        client.sendFrame(RawClient.frame(request, 2, ++correlationId, id));
     }
 
     ShareFetchResponse receive() throws IOException {
