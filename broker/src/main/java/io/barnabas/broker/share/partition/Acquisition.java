@@ -34,7 +34,8 @@ final class Acquisition {
             if (!acquisition.pass(offset, batch)) {
                 break;
             }
-            offset = Math.max(offset, batch.lastOffset() + 1);
+            // Skipping may have moved the start over later batches.
+            offset = Math.max(Math.max(offset, window.start()), batch.lastOffset() + 1);
         }
         window.lock(demand.memberId(), acquisition.taken, rules, nowMs);
         return acquisition.taken;
