@@ -38,6 +38,7 @@
         <include>operations.md</include>
         <include>performance.md</include>
         <include>recovery.md</include>
+        <include>share-groups.md</include>
         <include>security.md</include>
         <include>streams-groups.md</include>
         <include>tools.md</include>

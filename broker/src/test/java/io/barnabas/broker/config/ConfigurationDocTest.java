@@ -26,20 +26,7 @@ class ConfigurationDocTest {
                     "principal.builder.class alter.config.policy.class.name create.topic.policy.class.name"
                             + " client.quota.callback.class ssl.engine.factory.class security.providers"),
             new Subject("replication quotas", "replication.quota.window.* alter.log.dirs.replication.quota.window.*"),
-            new Subject(
-                    "share groups",
-                    "group.share.assignors"
-                            + " group.share.delivery.count.limit"
-                            + " group.share.max.delivery.count.limit"
-                            + " group.share.max.partition.max.record.locks"
-                            + " group.share.max.record.lock.duration.ms"
-                            + " group.share.max.share.sessions"
-                            + " group.share.min.delivery.count.limit"
-                            + " group.share.min.partition.max.record.locks"
-                            + " group.share.min.record.lock.duration.ms"
-                            + " group.share.partition.max.record.locks"
-                            + " group.share.record.lock.duration.ms"
-                            + " share.fetch.purgatory.purge.interval.requests"),
+            new Subject("share groups", "group.share.assignors share.fetch.purgatory.purge.interval.requests"),
             new Subject("assignors of streams groups", "group.streams.assignors"),
             new Subject(
                     "tiered storage",

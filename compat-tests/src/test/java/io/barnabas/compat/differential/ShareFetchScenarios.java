@@ -203,7 +203,7 @@ final class ShareFetchScenarios {
     }
 
     /** Creates a topic with two partitions and batches in the first, where the group starts at offset 0. */
-    private static Uuid prepare(Session session, int... batchSizes) {
+    static Uuid prepare(Session session, int... batchSizes) {
         var name = session.name("t");
         var topicId = session.topic(name, 2);
         for (int size : batchSizes) {
@@ -227,7 +227,7 @@ final class ShareFetchScenarios {
         return topicId;
     }
 
-    private static void configure(Session session, String key, String value) {
+    static void configure(Session session, String key, String value) {
         var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                 .setResourceType(GROUP_CONFIGS)
                 .setResourceName(session.name("g"));

@@ -15,12 +15,15 @@ public final class ShareSessions {
     public static final int CLOSING = -1;
 
     /** For all sessions together. They may name partitions that do not exist, so nothing else limits their memory. */
-    public static final int MAX_PARTITIONS = 500_000;
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+    private static final long PARTITION_BYTES = 160;
 
     private final Map<Key, ShareSession> sessions = new LinkedHashMap<>();
     private final int maxSessions;
     private volatile int count;
     private volatile int partitions;
+    private long nameBytes;
 
     private record Key(String groupId, String memberId) {}
 
@@ -51,11 +54,12 @@ public final class ShareSessions {
         if (older != null) {
             remove(older, false);
         }
-        if (sessions.size() >= maxSessions || added.size() > MAX_PARTITIONS - partitions) {
+        if (sessions.size() >= maxSessions || exceedsMemory(added.size(), bytesOf(groupId))) {
             return new Found(ErrorCode.SHARE_SESSION_LIMIT_REACHED, null);
         }
         var session = new ShareSession(groupId, memberId);
         sessions.put(key, session);
+        nameBytes += bytesOf(groupId);
         count = sessions.size();
         update(session, added, List.of());
         return new Found(ErrorCode.NONE, session);
@@ -77,7 +81,7 @@ public final class ShareSessions {
                 return new Found(ErrorCode.INVALID_SHARE_SESSION_EPOCH, null);
             }
             update(session, added, forgotten);
-            if (partitions > MAX_PARTITIONS) {
+            if (exceedsMemory(0, 0)) {
                 remove(session, true);
                 return new Found(ErrorCode.SHARE_SESSION_LIMIT_REACHED, null);
             }
@@ -96,6 +100,14 @@ public final class ShareSessions {
         List.copyOf(sessions.values()).forEach(this::close);
     }
 
+    private boolean exceedsMemory(long morePartitions, long moreNameBytes) {
+        return (partitions + morePartitions) * PARTITION_BYTES + nameBytes + moreNameBytes > MAX_BYTES;
+    }
+
+    private static long bytesOf(String name) {
+        return 2L * name.length();
+    }
+
     private void update(ShareSession session, Collection<PartitionId> added, Collection<PartitionId> forgotten) {
         int others = partitions - session.size();
         session.update(added, forgotten);
@@ -107,6 +119,7 @@ public final class ShareSessions {
         count = sessions.size();
         int others = partitions - session.size();
         partitions = others;
+        nameBytes -= bytesOf(session.groupId());
         session.end(releasesRecords);
     }
 }
