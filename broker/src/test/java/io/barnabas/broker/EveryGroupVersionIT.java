@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.broker.testing.TestNodes;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.CreateTopicsRequest;
@@ -140,9 +141,18 @@ class EveryGroupVersionIT {
             var request = new FindCoordinatorRequest().keyType((byte) 2);
             request.coordinatorKeys().add("g:" + topicId + ":0");
             var found = client.call(request, version, FindCoordinatorResponse.class);
-            assertEquals(
-                    (version < 6 ? ErrorCode.INVALID_REQUEST : ErrorCode.UNSUPPORTED_VERSION).code(),
-                    found.coordinators().get(0).errorCode());
+            if (version < 6) {
+                assertEquals(
+                        ErrorCode.INVALID_REQUEST.code(),
+                        found.coordinators().get(0).errorCode());
+            } else {
+                TestNodes.await("the share coordinator is found", () -> client.call(
+                                        request, 6, FindCoordinatorResponse.class)
+                                .coordinators()
+                                .get(0)
+                                .errorCode()
+                        == 0);
+            }
         }
         var unknown = new FindCoordinatorRequest().keyType((byte) 9);
         unknown.coordinatorKeys().add("x");

@@ -200,13 +200,8 @@ final class ClientScenarios {
     static void apiRanges(Session session) {
         ApiVersionsResponseData response = apiVersions(session);
         session.transcript().note("error " + response.errorCode());
-        for (int key : new int[] {
-            0, 1, 2, 3, 8, 9, 10, 11, 12, 13, 14, 15, 16, 18, 19, 20, 22, 23, 24, 25, 26, 27, 28, 32, 37, 60, 61, 65,
-            66, 68, 69, 75, 78, 79, 83, 84, 85, 86, 87, 88, 89, 93
-        }) {
-            var range = response.apiKeys().find((short) key);
-            session.transcript()
-                    .note(key + ": " + (range == null ? "-" : range.minVersion() + ".." + range.maxVersion()));
+        for (var range : response.apiKeys()) {
+            session.transcript().note(range.apiKey() + ": " + range.minVersion() + ".." + range.maxVersion());
         }
     }
 

@@ -6,15 +6,23 @@ import java.util.List;
 import java.util.Map;
 
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
@@ -30,6 +38,8 @@ final class TelemetryScenarios {
     /** Each broker ignores the key that turns on the telemetry of the other. */
     static List<Scenario> all(String endpoint) {
         var settings = Map.of(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found", "true",
                 "metric.reporters", ReadingReporter.class.getName(),
                 "telemetry.otlp.endpoint", endpoint,
                 "telemetry.max.bytes", Integer.toString(MAX_BYTES));
@@ -39,7 +49,8 @@ final class TelemetryScenarios {
                 new Scenario("telemetry-too-early", settings, TelemetryScenarios::tooEarly),
                 new Scenario("telemetry-terminating", settings, TelemetryScenarios::terminating),
                 new Scenario("telemetry-payloads", settings, TelemetryScenarios::payloads),
-                new Scenario("telemetry-subscriptions", settings, TelemetryScenarios::subscriptions));
+                new Scenario("telemetry-subscriptions", settings, TelemetryScenarios::subscriptions),
+                new Scenario("telemetry-without-rights", settings, TelemetryScenarios::withoutRights));
     }
 
     private static void ids(Session session) {
@@ -136,6 +147,25 @@ final class TelemetryScenarios {
         subscribe(session, chosen);
         alter(session, "all", "g.,*", 300_000, app);
         awaitMetric(session, "*");
+    }
+
+    /** Must be the last scenario: it leaves everybody only the right on the cluster that the nodes need. */
+    private static void withoutRights(Session session) {
+        var acl = new AclCreation()
+                .setResourceType(ResourceType.CLUSTER.code())
+                .setResourceName(Resource.CLUSTER_NAME)
+                .setResourcePatternType(PatternType.LITERAL.code())
+                .setPrincipal("User:ANONYMOUS")
+                .setHost("*")
+                .setOperation(AclOperation.CLUSTER_ACTION.code())
+                .setPermissionType(AclPermissionType.ALLOW.code());
+        session.call(AclScenarios.create(acl), 3);
+        Session.await("the ACL is enforced", () -> {
+            DescribeAclsResponseData response = session.quietly(AclScenarios.describe(AclScenarios.any()), 3);
+            return response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code();
+        });
+        subscribe(session, Uuid.ZERO_UUID);
+        session.call(newClient(session), 0);
     }
 
     private static void alter(Session session, String name, String metrics, int intervalMs, String match) {
