@@ -25,6 +25,7 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TopicInfo;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest.TopologyDescriptionSubtopology;
+import io.barnabas.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -131,6 +132,35 @@ class StreamsGroupTest {
         driver.failOver();
         assertEquals(List.of("ha"), hosts(driver.hear(stay("a", 2))));
         assertNull(driver.hear(stay("a", 2)).partitionsByUserEndpoint());
+    }
+
+    @Test
+    void theEndpointOfAMemberWithoutTasksVanishesWithIt() {
+        driver.hear(join("a"));
+        driver.hear(join("b").userEndpoint(new Endpoint().host("hb")));
+        int epoch = driver.hear(stay("a", 2)).endpointInformationEpoch();
+        driver.hear(stay("b", -1));
+        assertEquals(List.of(), hosts(driver.hear(stay("a", 2).endpointInformationEpoch(epoch))));
+    }
+
+    @Test
+    void offsetsOfTasksThatDoNotExistAreIgnored() {
+        driver.hear(join("a").taskOffsets(state(-1, 3, 4)));
+        assertEquals(1, driver.describe().members().get(0).taskOffsets().size());
+    }
+
+    @Test
+    void longNamesLeaveResponsesThatCanBeSent() {
+        String name = "x".repeat(Short.MAX_VALUE);
+        var twice = join("a");
+        twice.topology().subtopologies(Collections.nCopies(2, reading(0, "t").subtopologyId(name)));
+        driver.hear(join("a"));
+        for (var request : List.of(twice, stay(name, -1).shutdownApplication(true), stay("a", 2).groupId(name))) {
+            var response = driver.hear(request);
+            assertNotNull(response.errorMessage());
+            response.write(new WireWriter(), (short) 1);
+        }
+        assertEquals(List.of(), driver.hear(stay("a", 2)).status());
     }
 
     private static List<String> hosts(StreamsGroupHeartbeatResponse response) {
@@ -250,7 +280,7 @@ class StreamsGroupTest {
         twoMembers();
         driver.freeBytes = 0;
         assertEquals(ErrorCode.COORDINATOR_NOT_AVAILABLE.code(), driver.hear(join("c")).errorCode());
-        assertEquals(0, driver.hear(stay("a", 3)).errorCode());
+        assertEquals(0, driver.hear(stay("a", 3).taskOffsets(state(0, 1))).errorCode());
         driver.standbys = 1;
         assertEquals(Status.ASSIGNMENT_DELAYED.code(), driver.hear(stay("a", 3)).status().get(0).statusCode());
         driver.freeBytes = Long.MAX_VALUE;

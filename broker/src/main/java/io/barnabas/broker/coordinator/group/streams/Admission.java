@@ -165,7 +165,9 @@ final class Admission {
         if (recordBytes > parts.config().maxRecordBytes()) {
             return new Refusal(ErrorCode.INVALID_REQUEST, overLimit("The member or its topology", recordBytes));
         }
-        long heapBytes = StreamsChecks.heapBytes(request, before, profile) + (isFirst ? topology.heapBytes() : 0);
+        long heapBytes = Math.max(0, profile.heapBytes() - before.heapBytes())
+                + (known == null ? StreamsMember.OBJECT_BYTES : 0)
+                + (isFirst ? topology.heapBytes() : 0);
         return config.hasRoomFor().test(heapBytes)
                 ? null
                 : new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The coordinator has no memory for this member.");

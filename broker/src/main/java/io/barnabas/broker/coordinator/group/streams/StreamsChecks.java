@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 
 /** Checks a StreamsGroupHeartbeat as far as that is possible without the group's state. Stateless. */
 public final class StreamsChecks {
-    static final int MAX_SUBTOPOLOGIES = 1_000;
-    static final int MAX_TOPICS = 10_000;
+    private static final int MAX_ID_LENGTH = 1_000;
+    private static final int MAX_SUBTOPOLOGIES = 1_000;
+    private static final int MAX_TOPICS = 10_000;
 
     private StreamsChecks() {}
 
@@ -27,6 +28,10 @@ public final class StreamsChecks {
         if (Stream.of(request.memberId(), request.groupId(), request.instanceId(), request.rackId())
                 .anyMatch(id -> id != null && id.trim().isEmpty())) {
             return invalid("The ids of group, member, instance and rack must not be empty.");
+        }
+        if (Stream.of(request.memberId(), request.instanceId(), request.processId())
+                .anyMatch(id -> id != null && id.length() > MAX_ID_LENGTH)) {
+            return invalid("The ids of member, instance and process may have " + MAX_ID_LENGTH + " characters.");
         }
         if (request.memberEpoch() == 0) {
             return joinRefusal(request);
@@ -101,19 +106,6 @@ public final class StreamsChecks {
                         Stream.concat(one.sourceTopics().stream(), one.repartitionSinkTopics().stream()),
                         Stream.concat(one.repartitionSourceTopics().stream(), one.stateChangelogTopics().stream())
                                 .map(StreamsGroupHeartbeatRequest.TopicInfo::name)));
-    }
-
-    /** Roughly how many more bytes of the heap the group takes after this heartbeat, apart from its topology. */
-    static long heapBytes(StreamsGroupHeartbeatRequest request, Profile before, Profile after) {
-        long offsets = Stream.of(request.taskOffsets(), request.taskEndOffsets())
-                .filter(Objects::nonNull)
-                .flatMap(List::stream)
-                .mapToLong(one ->
-                        StreamsMember.OFFSET_BYTES + 2L * one.subtopologyId().length())
-                .sum();
-        return offsets
-                + Math.max(0, after.heapBytes() - before.heapBytes())
-                + (request.memberEpoch() == 0 ? StreamsMember.OBJECT_BYTES : 0);
     }
 
     private static Refusal invalid(String message) {

@@ -9,6 +9,7 @@ import io.barnabas.broker.coordinator.group.state.GroupCounts;
 import io.barnabas.broker.coordinator.group.state.Notice;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.group.streams.tasks.StickyAssignor;
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Handles the heartbeats with which members join and stay. An accepted heartbeat updates the member, the group epoch,
@@ -99,7 +101,10 @@ final class StreamsHeartbeats {
             memory.shutdownBy = request.memberId();
         }
         if (request.taskOffsets() != null || request.taskEndOffsets() != null) {
-            group.change(request.memberId(), member -> member.report(request));
+            Predicate<Task> mayExist = admission.layout.isReady()
+                    ? admission.layout::has
+                    : task -> group.topology().subtopology(task.subtopology()) != null;
+            group.change(request.memberId(), member -> member.report(request, mayExist, config.hasRoomFor()));
         }
         String who = group.member(request.memberId()).text();
         if (converts) {

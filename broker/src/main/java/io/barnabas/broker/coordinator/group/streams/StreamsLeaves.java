@@ -65,6 +65,9 @@ final class StreamsLeaves {
             records.add(of.targetEpoch(next.epoch(), 0));
             group.memory().shutdownBy = null;
         }
+        if (member.profile().endpoint() != null) {
+            group.memory().endpointEpoch++;
+        }
         parts.writer().write(records, builder);
     }
 }

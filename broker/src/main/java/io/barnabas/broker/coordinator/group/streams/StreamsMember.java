@@ -7,11 +7,14 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /** A member of a streams group. Only its group changes its profile and its progress. */
 final class StreamsMember {
     static final int OBJECT_BYTES = 2_000;
-    static final int OFFSET_BYTES = 150;
+    private static final int OFFSET_BYTES = 150;
+    private static final int MAX_OFFSETS = 100_000;
 
     private final String id;
     private final MemberTimers timers;
@@ -61,18 +64,28 @@ final class StreamsMember {
         return endOffsets;
     }
 
-    void report(StreamsGroupHeartbeatRequest request) {
-        offsets = updated(offsets, request.taskOffsets());
-        endOffsets = updated(endOffsets, request.taskEndOffsets());
+    /**
+     * Keeps the offsets that a heartbeat reports for real tasks. They only improve the assignment, so they are dropped if
+     * there is no memory for them.
+     */
+    void report(StreamsGroupHeartbeatRequest request, Predicate<Task> mayExist, LongPredicate hasRoomFor) {
+        offsets = updated(offsets, request.taskOffsets(), mayExist, hasRoomFor);
+        endOffsets = updated(endOffsets, request.taskEndOffsets(), mayExist, hasRoomFor);
     }
 
-    private static Map<Task, Long> updated(Map<Task, Long> known, List<TaskOffset> sent) {
+    private static Map<Task, Long> updated(
+            Map<Task, Long> known, List<TaskOffset> sent, Predicate<Task> mayExist, LongPredicate hasRoomFor) {
         if (sent == null) {
             return known;
         }
         var next = new TreeMap<Task, Long>();
-        sent.forEach(one -> next.put(new Task(one.subtopologyId(), one.partition()), one.offset()));
-        return next;
+        for (var one : sent.subList(0, Math.min(sent.size(), MAX_OFFSETS))) {
+            var task = new Task(one.subtopologyId(), one.partition());
+            if (mayExist.test(task)) {
+                next.put(task, one.offset());
+            }
+        }
+        return hasRoomFor.test(Math.max(0, heapBytes(next) - heapBytes(known))) ? next : Map.of();
     }
 
     /** Whether this coordinator has sent it the endpoints. Their epoch starts again with each coordinator. */

@@ -12,6 +12,7 @@ import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
+import io.barnabas.broker.coordinator.group.streams.topology.Status;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.DescribedGroup;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
@@ -98,7 +99,7 @@ public final class StreamsProtocol implements GroupProtocol {
     public static StreamsGroupHeartbeatResponse refused(Refusal refusal) {
         return new StreamsGroupHeartbeatResponse()
                 .errorCode(refusal.error().code())
-                .errorMessage(refusal.message());
+                .errorMessage(Status.shortened(refusal.message()));
     }
 
     /** Handles a StreamsGroupTopologyDescriptionUpdate. */
@@ -106,7 +107,7 @@ public final class StreamsProtocol implements GroupProtocol {
         var response = new StreamsGroupTopologyDescriptionUpdateResponse();
         var refusal = descriptions.update(request);
         if (refusal != null) {
-            response.errorCode(refusal.error().code()).errorMessage(refusal.message());
+            response.errorCode(refusal.error().code()).errorMessage(Status.shortened(refusal.message()));
         }
         var builder = new DecisionBuilder(now);
         builder.reply(pending, response);
@@ -124,6 +125,6 @@ public final class StreamsProtocol implements GroupProtocol {
         return new DescribedGroup()
                 .groupId(groupId)
                 .errorCode(refusal.error().code())
-                .errorMessage(refusal.message());
+                .errorMessage(Status.shortened(refusal.message()));
     }
 }

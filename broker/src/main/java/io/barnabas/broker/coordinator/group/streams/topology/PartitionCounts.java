@@ -33,6 +33,11 @@ final class PartitionCounts {
     /** Repartition topics whose partition count the application has set. */
     private final Set<String> fixed = new HashSet<>();
 
+    private boolean fixedAgree;
+
+    /** For each subtopology, the partition count of its widest source topic. */
+    private final Map<String, Integer> sourceWidths = new HashMap<>();
+
     PartitionCounts(Topology topology, Topics topics) {
         this.topology = topology;
         this.topics = topics;
@@ -80,6 +85,7 @@ final class PartitionCounts {
                 }
             }
         }
+        fixedAgree = fixed.stream().map(this::countOf).distinct().count() == 1;
         var waiting = new ArrayList<>(topology.subtopologies());
         for (int before = -1; waiting.size() != before; ) {
             before = waiting.size();
@@ -98,7 +104,7 @@ final class PartitionCounts {
 
     /** Returns whether all repartition topics that a subtopology writes have a count now. */
     private boolean countSinks(Subtopology subtopology) {
-        int count = widest(subtopology.sourceTopics());
+        int count = sourceWidths.computeIfAbsent(subtopology.subtopologyId(), id -> widest(subtopology.sourceTopics()));
         for (var topic : subtopology.repartitionSourceTopics()) {
             count = Math.max(count, wanted.getOrDefault(topic.name(), 0));
         }
@@ -141,8 +147,7 @@ final class PartitionCounts {
      * if they differ; then only those of the join count here.
      */
     private Collection<String> fixedFor(Set<String> joined) {
-        boolean agree = fixed.stream().map(this::countOf).distinct().count() == 1;
-        return agree ? fixed : joined.stream().filter(fixed::contains).toList();
+        return fixedAgree ? List.of(fixed.iterator().next()) : joined.stream().filter(fixed::contains).toList();
     }
 
     private Layout compareWithCluster(Map<String, Integer> taskCounts) {

@@ -12,6 +12,9 @@ public enum Status {
     ASSIGNMENT_DELAYED(5),
     MISSING_CLIENT_TAGS(6);
 
+    /** A string of the protocol has room for this many characters of three bytes, and for as many bytes again. */
+    private static final int MAX_TEXT_LENGTH = 5_000;
+
     private final byte code;
 
     Status(int code) {
@@ -23,6 +26,11 @@ public enum Status {
     }
 
     public StreamsGroupHeartbeatResponse.Status saying(String detail) {
-        return new StreamsGroupHeartbeatResponse.Status().statusCode(code).statusDetail(detail);
+        return new StreamsGroupHeartbeatResponse.Status().statusCode(code).statusDetail(shortened(detail));
+    }
+
+    /** Cuts a text that quotes a client's names, so that it fits into a response. Null stays null. */
+    public static String shortened(String text) {
+        return text == null || text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
     }
 }
