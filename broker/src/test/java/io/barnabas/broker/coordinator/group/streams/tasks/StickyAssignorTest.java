@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Checks the promises of the assignor on seeded random groups whose members come and go. */
 class StickyAssignorTest {
-    private static final Predicate<Task> STATEFUL = task -> !task.subtopology().equals("0");
+    private static boolean isStateful(Task task) {
+        return !task.subtopology().equals("0");
+    }
 
     @Test
     void everyAssignmentIsCompleteBalancedAndSticky() {
@@ -47,7 +48,7 @@ class StickyAssignorTest {
             var holders = next.keySet().stream()
                     .filter(member -> next.get(member).containsKey(task))
                     .toList();
-            assertEquals(1 + (STATEFUL.test(task) ? possible : 0), holders.size(), where);
+            assertEquals(1 + (isStateful(task) ? possible : 0), holders.size(), where);
             assertEquals(holders.size(), holders.stream().map(processes::get).distinct().count(), where);
             assertEquals(1, holders.stream().filter(member -> next.get(member).get(task) == Role.ACTIVE).count(), where);
         }
@@ -75,7 +76,7 @@ class StickyAssignorTest {
     void eachSubtopologyIsSpreadOverTheProcesses() {
         var assignment = assign(Map.of("a", "p", "b", "q"), Map.of(), tasks(4, 4), 0);
         for (var tasks : assignment.values()) {
-            assertEquals(2, tasks.keySet().stream().filter(STATEFUL).count());
+            assertEquals(2, tasks.keySet().stream().filter(StickyAssignorTest::isStateful).count());
         }
     }
 
@@ -95,7 +96,7 @@ class StickyAssignorTest {
                 new StickyAssignor.Member("a", "p", Map.of(), Map.of(tasks.get(0), 5L, tasks.get(1), 5L)),
                 new StickyAssignor.Member("b", "q", Map.of(), Map.of(tasks.get(0), 9L, tasks.get(1), 9L)),
                 new StickyAssignor.Member("c", "q", Map.of(), Map.of()));
-        var owners = owners(StickyAssignor.assign(members, tasks, STATEFUL, 0));
+        var owners = owners(StickyAssignor.assign(members, tasks, StickyAssignorTest::isStateful, 0));
         assertEquals("b", owners.get(tasks.get(0)));
         assertEquals("c", owners.get(tasks.get(1)));
     }
@@ -105,7 +106,7 @@ class StickyAssignorTest {
         var members = processes.keySet().stream()
                 .map(id -> new StickyAssignor.Member(id, processes.get(id), last.getOrDefault(id, Map.of()), Map.of()))
                 .toList();
-        return StickyAssignor.assign(members, tasks, STATEFUL, standbys);
+        return StickyAssignor.assign(members, tasks, StickyAssignorTest::isStateful, standbys);
     }
 
     private static Map<Task, String> owners(Map<String, Map<Task, Role>> assignment) {
