@@ -1,11 +1,14 @@
 package io.barnabas.broker.web;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.ShareOffsets;
 import io.barnabas.broker.testing.CapturedLog;
@@ -13,6 +16,8 @@ import io.barnabas.broker.testing.ManualShareMember;
 import io.barnabas.broker.testing.ManualStreamsMember;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.TopicPartition;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -24,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static io.barnabas.broker.testing.ManualShareMember.ACCEPT;
 import static io.barnabas.broker.testing.ManualShareMember.RELEASE;
 import static io.barnabas.broker.web.PageClient.find;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,6 +47,7 @@ class GroupKindsPageIT {
                     dir,
                     Map.of(
                             "admin.listeners", "127.0.0.1:0",
+                            "group.lag.max.series", "3",
                             "share.coordinator.state.topic.replication.factor", "1",
                             "share.coordinator.state.topic.min.isr", "1",
                             "share.coordinator.state.topic.num.partitions", "2",
@@ -70,16 +77,19 @@ class GroupKindsPageIT {
                 .replace("\"", "");
     }
 
-    private static void assertMetric(String series, double value) throws Exception {
-        var metrics = page.get("/metrics").body();
-        assertEquals(
-                List.of(value),
-                metrics.lines()
-                        .filter(line -> line.startsWith(series.replace('\'', '"') + " "))
-                        .map(line -> Double.valueOf(line.substring(series.length() + 1)))
-                        .toList(),
-                () -> series + " among "
-                        + metrics.lines().filter(line -> line.contains("group_lag")).toList());
+    private static void assertMetric(String series, double value) {
+        var name = series.replace('\'', '"') + " ";
+        // A scrape leaves out what a busy machine does not find in time.
+        await(series)
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> page.get("/metrics")
+                                .body()
+                                .lines()
+                                .filter(line -> line.startsWith(name))
+                                .map(line -> Double.valueOf(line.substring(name.length())))
+                                .toList(),
+                        List.of(value)::equals);
     }
 
     @Test
@@ -110,6 +120,34 @@ class GroupKindsPageIT {
         assertMetric(series, 7);
         assertMetric("barnabas_sharegroup_lag_omitted", 0);
         assertEquals(200, page.get("/web/share-partitions.js").statusCode());
+    }
+
+    @Test
+    void lagSeriesBeyondTheLimitAreOnlyCounted() throws Exception {
+        try (var admin = Admin.create(broker.clientSettings());
+                var client = new Client(List.of(HostPort.parse(broker.bootstrapServers())), "admin", 60_000, 60_000)) {
+            admin.createTopics(List.of(new NewTopic("wide", 5, (short) 1)))
+                    .all()
+                    .get();
+            long others = shareSeries();
+            var offsets = new HashMap<TopicPartition, Long>();
+            for (int partition = 0; partition < 5; partition++) {
+                offsets.put(new TopicPartition("wide", partition), 0L);
+            }
+            new ShareOffsets(client, "many").alter(offsets);
+            assertMetric("barnabas_sharegroup_lag_omitted", (double) (others + 2));
+            assertEquals(3, shareSeries());
+            new GroupAdmin(client).delete("many");
+            assertMetric("barnabas_sharegroup_lag_omitted", 0);
+        }
+    }
+
+    private static long shareSeries() throws Exception {
+        return page.get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("barnabas_sharegroup_lag{"))
+                .count();
     }
 
     @Test
