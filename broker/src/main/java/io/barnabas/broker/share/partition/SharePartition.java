@@ -11,6 +11,7 @@ import io.barnabas.protocol.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -203,20 +204,20 @@ public final class SharePartition {
         // Nobody tells a leader when offsets are altered or deleted. That needs an empty group, so it always happens
         // before a new session.
         long storedStart = window.storedStart();
-        var unused = surroundings
-                .states()
-                .summary(key)
-                .thenAcceptAsync(
-                        stored -> {
-                            if (stored.error() == ErrorCode.NONE
-                                    && (stored.stateEpoch() != writer.stateEpoch()
-                                            || stored.startOffset() < storedStart
-                                            || stored.leaderEpoch() > leaderEpoch)) {
-                                unload(ErrorCode.NONE);
-                            }
-                            verified();
-                        },
-                        partition.worker());
+        onWorker(surroundings.states().summary(key), stored -> {
+            if (stored.error() == ErrorCode.NONE
+                    && (stored.stateEpoch() != writer.stateEpoch()
+                            || stored.startOffset() < storedStart
+                            || stored.leaderEpoch() > leaderEpoch)) {
+                unload(ErrorCode.NONE);
+            }
+            verified();
+        });
+    }
+
+    /** Unlike {@code thenAcceptAsync}, this lets the worker log an exception of the step. */
+    private <T> void onWorker(CompletionStage<T> stage, Consumer<T> step) {
+        var unused = stage.thenAccept(result -> partition.worker().execute(() -> step.accept(result)));
     }
 
     private void verified() {
@@ -227,7 +228,7 @@ public final class SharePartition {
 
     private void load() {
         if (leads() && !unloadsUnused()) {
-            var unused = surroundings.states().read(key, leaderEpoch).thenAcceptAsync(this::loaded, partition.worker());
+            onWorker(surroundings.states().read(key, leaderEpoch), this::loaded);
         }
     }
 
@@ -241,17 +242,18 @@ public final class SharePartition {
         } else if (stored.startOffset() >= 0) {
             begin(stored, stored.startOffset());
         } else {
-            var unused = StartOffsets.choose(partition, rules.offsetReset(), surroundings.disks())
-                    .whenCompleteAsync(
-                            (start, failure) -> {
-                                if (failure == null) {
-                                    begin(stored, start);
-                                } else {
-                                    LOG.debug("The share partition {} finds no start offset", key, failure);
-                                    unload(ErrorCode.KAFKA_STORAGE_ERROR);
-                                }
-                            },
-                            partition.worker());
+            var chosen = StartOffsets.choose(partition, rules.offsetReset(), surroundings.disks())
+                    .exceptionally(failure -> {
+                        LOG.debug("The share partition {} finds no start offset", key, failure);
+                        return ShareStates.NO_OFFSET;
+                    });
+            onWorker(chosen, start -> {
+                if (start >= 0) {
+                    begin(stored, start);
+                } else {
+                    unload(ErrorCode.KAFKA_STORAGE_ERROR);
+                }
+            });
         }
     }
 

@@ -77,7 +77,7 @@ final class StateWriter {
         var unused = surroundings
                 .states()
                 .write(key, window.beginWrite(stateEpoch, leaderEpoch))
-                .thenAcceptAsync(outcome -> written(outcome, answers), worker);
+                .thenAccept(outcome -> worker.execute(() -> written(outcome, answers)));
     }
 
     private void written(Outcome outcome, List<Consumer<Outcome>> answers) {
@@ -98,16 +98,13 @@ final class StateWriter {
             return;
         }
         writesLetters = true;
-        var unused = surroundings
-                .letters()
-                .write(key, due)
-                .thenRunAsync(
-                        () -> {
-                            writesLetters = false;
-                            window.endLetters();
-                            whenWritten.accept(ErrorCode.NONE);
-                        },
-                        worker);
+        var unused = surroundings.letters().write(key, due).thenRun(() -> worker.execute(this::lettersWritten));
+    }
+
+    private void lettersWritten() {
+        writesLetters = false;
+        window.endLetters();
+        whenWritten.accept(ErrorCode.NONE);
     }
 
     /** Refuses the acknowledgements whose write has not begun. */

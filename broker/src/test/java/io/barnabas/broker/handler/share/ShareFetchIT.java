@@ -9,7 +9,7 @@ import static io.barnabas.broker.share.partition.Acknowledgement.RELEASE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.barnabas.broker.testing.Batches;
+import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.ErrorCode;
@@ -54,6 +54,9 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -77,6 +80,7 @@ class ShareFetchIT {
     static Path logDir;
 
     private static TestBroker broker;
+    private static AdminPages pages;
 
     private final List<ShareMember> members = new ArrayList<>();
     private RawClient admin;
@@ -86,11 +90,13 @@ class ShareFetchIT {
 
     @BeforeAll
     static void start() throws Exception {
+        pages = new AdminPages();
         broker = TestBroker.start(
                 logDir,
                 Map.of(
                         "share.coordinator.state.topic.num.partitions", "1",
                         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "admin.listeners", AdminPages.ANY_PORT,
                         "allow.everyone.if.no.acl.found", "true",
                         "group.share.max.size", "40",
                         "group.share.max.share.sessions", "40",
@@ -101,6 +107,7 @@ class ShareFetchIT {
     @AfterAll
     static void stop() {
         broker.close();
+        pages.close();
     }
 
     @BeforeEach
@@ -472,6 +479,37 @@ class ShareFetchIT {
         assertEquals(300, storedStart());
     }
 
+    @Test
+    void theMetricsCountWhatMembersDo() throws Exception {
+        produce(10);
+        var accepted = "kafka_server_sharegroupmetrics_recordacknowledgements_total{ackType=\"Accept\"";
+        double before = metric(accepted);
+        var member = member("a");
+        assertEquals("0-9x1", member.fetch(10));
+        assertEquals(ErrorCode.NONE, member.acknowledge(0, 3, ACCEPT));
+        assertEquals(ErrorCode.INVALID_REQUEST, member.acknowledge(50, 51, ACCEPT));
+        assertEquals(before + 4, metric(accepted));
+        var ofTopic = "kafka_server_brokertopicmetrics_%s_total{topic=\"" + name + "\"";
+        assertEquals(1, metric(ofTopic.replace("%s", "totalsharefetchrequests")));
+        assertEquals(2, metric(ofTopic.replace("%s", "totalshareacknowledgementrequests")));
+        assertEquals(1, metric(ofTopic.replace("%s", "failedshareacknowledgementrequests")));
+        assertEquals(batch(10).sizeBytes(), metric(ofTopic.replace("%s", "bytesout")));
+        await(() -> metric("kafka_server_sharesessioncache_sharesessionscount") == 1);
+        member.close();
+        await(() -> metric("kafka_server_sharesessioncache_sharepartitionscount") == 0
+                && metric("barnabas_share_partitions_loaded") == 0);
+    }
+
+    private static double metric(String prefix) throws Exception {
+        return pages.get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private ShareMember member(String id) throws IOException {
         var member = new ShareMember(broker.port(), name, id, topicId);
         members.add(member);
@@ -487,8 +525,12 @@ class ShareFetchIT {
         return producer;
     }
 
+    /** Its records have one timestamp, so that its size does not depend on the machine's speed. */
     private static RecordBytes batch(int records) {
-        return RecordBytes.of(Batches.of(Collections.nCopies(records, "value").toArray(String[]::new)));
+        var same = new SimpleRecord(System.currentTimeMillis(), new byte[5]);
+        var batch = MemoryRecords.withRecords(
+                Compression.NONE, Collections.nCopies(records, same).toArray(SimpleRecord[]::new));
+        return RecordBytes.of(batch.buffer());
     }
 
     private void produce(int... batchSizes) throws IOException {

@@ -114,6 +114,16 @@ class SharePartitionTest {
     }
 
     @Test
+    void aGapThatIsWiderThanTheWindowStopsNothing() {
+        rig.produce(10).copyFromLeader(1_000_000, 10).load(0);
+        assertEquals("0-9x1", rig.fetch("a", 100));
+        var unused = rig.acknowledge("a", 0, 9, ACCEPT);
+        rig.endWrite(ErrorCode.NONE);
+        rig.endWrite(ErrorCode.NONE);
+        assertEquals("1000000-1000009x1", rig.fetch("a", 100));
+    }
+
+    @Test
     void nobodyAcquiresRecordsWhileTheirReleaseIsBeingWritten() {
         rig.produce(10).load(0);
         rig.fetch("a", 10);
