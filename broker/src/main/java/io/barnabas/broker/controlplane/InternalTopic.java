@@ -54,6 +54,19 @@ public enum InternalTopic {
         return null;
     }
 
+    /**
+     * Returns the configs of any topic as they count. Share state knows neither retention nor compaction, which could
+     * delete a snapshot that is still needed.
+     */
+    public static Map<String, String> inEffect(String topic, Map<String, String> own) {
+        if (!SHARE_STATE.topicName.equals(topic)) {
+            return own;
+        }
+        var configs = new TreeMap<>(own);
+        configs.putAll(Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
+        return configs;
+    }
+
     public String topicName() {
         return topicName;
     }

@@ -108,6 +108,7 @@ class DifferentialIT {
                         TransactionalWriteScenarios.all(),
                         TransactionalCommitScenarios.all(),
                         ShareStateScenarios.all(),
+                        DeadLetterScenarios.all(),
                         ReassignmentScenarios.all(),
                         ConfigScenarios.all(),
                         BrokerConfigScenarios.all(),

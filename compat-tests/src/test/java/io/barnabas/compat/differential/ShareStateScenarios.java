@@ -72,7 +72,7 @@ final class ShareStateScenarios {
             session.call(key.write(2, 3, startOffset, 1), 1);
             show(session, key, 3);
         }
-        session.call(key.write(9, 9, 22, 0), 1);
+        session.call(key.write(2, 9, 22, 0), 1);
         show(session, key, 3);
         session.call(key.initialize(2, 100), 0);
         show(session, key, 4);

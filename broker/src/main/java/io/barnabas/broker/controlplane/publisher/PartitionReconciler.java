@@ -3,6 +3,7 @@ package io.barnabas.broker.controlplane.publisher;
 import java.util.Map;
 
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partitions;
@@ -139,7 +140,7 @@ public final class PartitionReconciler {
     }
 
     private TopicSettings settings(MetadataImage image, String topic) {
-        var own = image.configs().of(ResourceType.TOPIC, topic);
+        var own = InternalTopic.inEffect(topic, image.configs().of(ResourceType.TOPIC, topic));
         return own.isEmpty() ? defaults : TopicSettings.of(current, own);
     }
 }

@@ -28,10 +28,12 @@ public final class ShareShard implements Shard {
     private static final StateAnswer NEGATIVE_LEADER_EPOCH = invalid("The leader epoch cannot be a negative number.");
     private static final StateAnswer NEGATIVE_STATE_EPOCH = invalid("The state epoch cannot be a negative number.");
     private static final StateAnswer UNKNOWN_PARTITION = StateAnswer.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    private static final int BYTES_PER_KEY = 300;
 
     private final Config config;
     private final Predicate<ShareKey> exists;
     private final Map<ShareKey, Entry> entries = new LinkedHashMap<>();
+    private long keyBytes;
     private long replayed;
     private long pruneAtMs = Deadlines.NEVER;
 
@@ -39,8 +41,9 @@ public final class ShareShard implements Shard {
      * The settings of a shard.
      *
      * @param maxRecordBytes the size of the largest record that the log takes
+     * @param maxKeyBytes what the keys of a shard may take, in the heap and in one round of snapshots
      */
-    public record Config(int updatesPerSnapshot, long pruneIntervalMs, int maxRecordBytes) {}
+    public record Config(int updatesPerSnapshot, long pruneIntervalMs, int maxRecordBytes, long maxKeyBytes) {}
 
     private static final class Entry {
         private StoredState state = StoredState.NONE;
@@ -104,11 +107,37 @@ public final class ShareShard implements Shard {
         if (!exists.test(call.key())) {
             return UNKNOWN_PARTITION;
         }
-        entry = entries.computeIfAbsent(call.key(), key -> new Entry());
+        if (entry == null && keyBytes + bytes(call.key()) > config.maxKeyBytes()) {
+            return invalid("The share coordinator has no memory for a further share partition. Delete share groups, or"
+                    + " raise the heap of the brokers.");
+        }
+        entry = entryOf(call.key());
         entry.set(new StoredState(call.stateEpoch(), 0, call.startOffset(), call.startOffset() == -1 ? -1 : 0, List.of()));
         snapshot(call.key(), entry, out);
         pruneLater(out.steadyMs());
         return StateAnswer.DONE;
+    }
+
+    /** Finds or adds an entry. The keys of a group share one copy of its id. */
+    private Entry entryOf(ShareKey key) {
+        var entry = entries.get(key);
+        if (entry == null) {
+            entry = new Entry();
+            entries.put(new ShareKey(key.groupId().intern(), key.topicId(), key.partition()), entry);
+            keyBytes += bytes(key);
+        }
+        return entry;
+    }
+
+    private boolean remove(ShareKey key) {
+        boolean removed = entries.remove(key) != null;
+        keyBytes -= removed ? bytes(key) : 0;
+        return removed;
+    }
+
+    /** Each snapshot repeats the group id. */
+    private static long bytes(ShareKey key) {
+        return BYTES_PER_KEY + 2L * key.groupId().length();
     }
 
     private StateAnswer read(StateCall.Read call, DecisionBuilder out) {
@@ -149,7 +178,8 @@ public final class ShareShard implements Shard {
         if (entry.newestLeaderEpoch > call.leaderEpoch()) {
             return StateAnswer.refused(ErrorCode.FENCED_LEADER_EPOCH);
         }
-        if (old.stateEpoch() > call.stateEpoch()) {
+        // A higher epoch is that of a deleted group with the same id.
+        if (old.stateEpoch() != call.stateEpoch()) {
             return StateAnswer.refused(ErrorCode.FENCED_STATE_EPOCH);
         }
         if (!exists.test(call.key())) {
@@ -182,7 +212,7 @@ public final class ShareShard implements Shard {
         if (!exists.test(key)) {
             return UNKNOWN_PARTITION;
         }
-        if (entries.remove(key) != null) {
+        if (remove(key)) {
             out.record(ShareStateRecords.tombstone(key));
             pruneLater(out.steadyMs());
         }
@@ -227,6 +257,7 @@ public final class ShareShard implements Shard {
             var key = keys.next();
             if (!exists.test(key)) {
                 keys.remove();
+                keyBytes -= bytes(key);
                 out.record(ShareStateRecords.tombstone(key));
             }
         }
@@ -264,10 +295,10 @@ public final class ShareShard implements Shard {
 
     private void replay(ShareKey key, ShareSnapshotValue snapshot) {
         if (snapshot == null) {
-            entries.remove(key);
+            remove(key);
             return;
         }
-        var entry = entries.computeIfAbsent(key, unknown -> new Entry());
+        var entry = entryOf(key);
         entry.set(ShareStateRecords.state(snapshot));
         entry.snapshotEpoch = snapshot.snapshotEpoch();
         entry.updates = 0;
@@ -275,7 +306,7 @@ public final class ShareShard implements Shard {
 
     /** A pruned log may begin with updates whose snapshot is gone. A later snapshot or tombstone replaces them. */
     private void replay(ShareKey key, ShareUpdateValue update) {
-        var entry = entries.computeIfAbsent(key, unknown -> new Entry());
+        var entry = entryOf(key);
         var old = entry.state;
         // Kafka 4.3 and earlier write -1 for "unchanged".
         long startOffset = update.startOffset() == -1 ? old.startOffset() : update.startOffset();

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.InternalTopic;
+import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.share.Pruning;
@@ -72,7 +73,8 @@ public final class ShareCoordinator {
         var shardConfig = new ShareShard.Config(
                 config.intValue("share.coordinator.snapshot.update.records.per.snapshot"),
                 config.intValue("share.coordinator.state.topic.prune.interval.ms"),
-                config.messageMaxBytes() - RecordBatch.HEADER_SIZE_BYTES);
+                config.messageMaxBytes() - RecordBatch.HEADER_SIZE_BYTES,
+                Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 8 / configuredPartitions));
         this.host = new ShardHost<>(
                 TOPIC,
                 () -> new ShareShard(shardConfig, this::exists),
@@ -202,7 +204,11 @@ public final class ShareCoordinator {
                 long committed = log.view().highWatermark();
                 log.flushUnlessFull(clock.nowMs());
                 if (log.recoveryPoint() >= committed) {
-                    partition.worker().execute(() -> prune(partition, offset));
+                    // Only while the shard is ready: a load in progress may be reading these records.
+                    host.tell(partition.name().partition(), (shard, now, nobody) -> {
+                        prune(partition, offset);
+                        return Decision.NOTHING;
+                    });
                 }
             } catch (StorageException e) {
                 notPruned(partition, e);

@@ -43,7 +43,7 @@ class ShareShardTest {
     private ShareShard shard = loaded();
 
     private ShareShard loaded() {
-        var loaded = new ShareShard(new ShareShard.Config(5, PRUNE_MS, 2_000), key -> topics.contains(key.topicId()));
+        var loaded = new ShareShard(new ShareShard.Config(5, PRUNE_MS, 2_000, 1_000), key -> topics.contains(key.topicId()));
         for (var record : log.subList(logStart, log.size())) {
             loaded.replay(ShareStateRecords.read(record.encodedKey(), record.encodedValue()), -1);
         }
@@ -168,6 +168,29 @@ class ShareShardTest {
         assertEquals(ErrorCode.FENCED_LEADER_EPOCH, write(2, 6, 0));
         assertEquals(ErrorCode.FENCED_STATE_EPOCH, write(1, 7, 0));
         assertEquals(ErrorCode.NONE, write(2, 7, 0));
+    }
+
+    @Test
+    void aLeaderOfADeletedGroupCannotWriteToANewOneWithTheSameId() {
+        ask(new StateCall.Initialize(KEY, 4, 0));
+        ask(new StateCall.Delete(KEY));
+        ask(new StateCall.Initialize(KEY, 1, 0));
+
+        assertEquals(ErrorCode.FENCED_STATE_EPOCH, write(4, 0, 50));
+        assertEquals(0, state().startOffset());
+    }
+
+    @Test
+    void aFullShardRefusesOnlyNewKeysUntilOneIsDeleted() {
+        var large = new ShareKey("g".repeat(150), KEY.topicId(), 0);
+        ask(new StateCall.Initialize(KEY, 1, 0));
+        ask(new StateCall.Initialize(large, 1, 0));
+        shard = loaded();
+
+        assertEquals(ErrorCode.INVALID_REQUEST, ask(new StateCall.Initialize(OTHER, 1, 0)).error());
+        assertEquals(ErrorCode.NONE, ask(new StateCall.Initialize(KEY, 2, 0)).error());
+        ask(new StateCall.Delete(large));
+        assertEquals(ErrorCode.NONE, ask(new StateCall.Initialize(OTHER, 1, 0)).error());
     }
 
     @Test
