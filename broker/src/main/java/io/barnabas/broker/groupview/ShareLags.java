@@ -77,7 +77,7 @@ public final class ShareLags implements Supplier<List<Family>> {
                                 "barnabas_sharegroup_lag_omitted",
                                 "Share partitions without a lag series: more than group.lag.max.series, too slow to"
                                         + " read, or of groups with very long names")
-                        .add(omitted));
+                        .add((double) omitted));
     }
 
     /** Adds the series. Returns how many are left out. */
@@ -126,7 +126,7 @@ public final class ShareLags implements Supplier<List<Family>> {
             }
             if (watermark != null) {
                 lags.add(
-                        Math.max(0, watermark - position.finished()),
+                        (double) Math.max(0, watermark - position.finished()),
                         position.groupId(),
                         name.topic(),
                         Integer.toString(name.partition()));

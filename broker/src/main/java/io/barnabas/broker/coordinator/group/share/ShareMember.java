@@ -45,7 +45,7 @@ record ShareMember(
     }
 
     long heapBytes() {
-        long bytes = Member.OBJECT_BYTES + profile.clientId().length();
+        long bytes = (long) Member.OBJECT_BYTES + profile.clientId().length();
         bytes += profile.rackId() == null ? 0 : profile.rackId().length();
         for (String topic : profile.topics()) {
             bytes += MemberProfile.TOPIC_BYTES + topic.length();
