@@ -116,7 +116,11 @@ final class ShareHistory {
         private int attempts;
     }
 
-    /** @param mayBeLost whether the record at an offset, or its state, may have been deleted or lost */
+    /**
+     * Begins the history of a partition.
+     *
+     * @param mayBeLost whether the record at an offset, or its state, may have been deleted or lost
+     */
     ShareHistory(String name, long lockNs, int deliveryLimit, LongPredicate mayBeLost) {
         this.name = name;
         this.lockNs = lockNs;

@@ -75,7 +75,7 @@ final class ShareMemory {
         return contender.liveHeapMib();
     }
 
-    private <T extends ApiMessage> T call(ApiMessage request) throws IOException {
+    private ApiMessage call(ApiMessage request) throws IOException {
         short version = request.highestSupportedVersion();
         connection.send(RawConnection.frame(request, version));
         return RawConnection.decode(connection.receive(), request.apiKey(), version);
@@ -107,7 +107,7 @@ final class ShareMemory {
         }
 
         private void beat() throws IOException {
-            ShareGroupHeartbeatResponseData response = call(new ShareGroupHeartbeatRequestData()
+            var response = (ShareGroupHeartbeatResponseData) call(new ShareGroupHeartbeatRequestData()
                     .setGroupId(group)
                     .setMemberId(id)
                     .setMemberEpoch(memberEpoch)
@@ -137,7 +137,7 @@ final class ShareMemory {
             withoutRecords.forEach(partition ->
                     topic.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(partition)));
             request.topics().add(topic);
-            ShareFetchResponseData response = call(request);
+            var response = (ShareFetchResponseData) call(request);
             if (response.errorCode() != 0) {
                 throw new IOException("ShareFetch failed with error " + response.errorCode());
             }

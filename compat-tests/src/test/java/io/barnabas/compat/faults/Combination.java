@@ -64,7 +64,7 @@ record Combination(Fault fault, Target target) {
                 "transactional", new TransactionalWorkload(entrance, name + "-transactional", transactionalId, group));
         var sharers = new ShareReaders(
                 nodes,
-                shared.topic,
+                shared,
                 nodes.nameCoordinatedBy(roles.coordinators(), "__consumer_offsets", name + "-sharers"));
         var readers = new ArrayList<Reader>();
         for (var workload : workloads.values()) {
@@ -80,7 +80,7 @@ record Combination(Fault fault, Target target) {
             var victims = roles.victims().stream().map(nodes::node).toList();
             strike(new Scene(nodes, target, victims, workloads), sharers);
             var verdicts = judge(nodes, workloads, readers);
-            verdicts.put("share group", sharers.judge(shared.read()));
+            verdicts.put("share group", sharers.judge());
             nodes.delete(workloads.values().stream().map(workload -> workload.topic).toList());
             return verdicts;
         } finally {

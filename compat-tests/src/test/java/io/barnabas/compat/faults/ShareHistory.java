@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -54,7 +53,7 @@ final class ShareHistory {
      *
      * @param log the final content of each partition: values by offset
      */
-    List<String> contradictions(Map<Integer, TreeMap<Long, Long>> log) {
+    List<String> contradictions(Map<Integer, ? extends Map<Long, Long>> log) {
         var byRecord = new HashMap<History.Fact, List<Delivery>>();
         var lastEpochs = new HashMap<Integer, Integer>();
         deliveries.stream()

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 import io.barnabas.compat.faults.ShareHistory.Delivery;
@@ -34,15 +33,15 @@ final class ShareReaders {
     private final History history = new History();
     private final ShareHistory deliveries = new ShareHistory(LOCK);
     private final Nodes nodes;
-    private final String topic;
+    private final Workload workload;
     private final String group;
     private final List<Thread> threads;
     private volatile boolean stopped;
 
     /** Configures the group. Precondition: the topic does not exist yet, so each of its leaders will know the config. */
-    ShareReaders(Nodes nodes, String topic, String group) throws Exception {
+    ShareReaders(Nodes nodes, Workload workload, String group) throws Exception {
         this.nodes = nodes;
-        this.topic = topic;
+        this.workload = workload;
         this.group = group;
         this.threads = IntStream.range(0, MEMBERS)
                 .mapToObj(member -> new Thread(this::run, group + "-" + member))
@@ -79,7 +78,7 @@ final class ShareReaders {
         settings.put("group.id", group);
         settings.put("share.acknowledgement.mode", "explicit");
         try (var consumer = new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new LongDeserializer())) {
-            consumer.subscribe(List.of(topic));
+            consumer.subscribe(List.of(workload.topic));
             while (!stopped) {
                 var records = consumer.poll(POLL);
                 if (!records.isEmpty()) {
@@ -131,12 +130,9 @@ final class ShareReaders {
         return confirmed;
     }
 
-    /**
-     * Lets the group finish the topic, stops it and judges what it was told.
-     *
-     * @param log the final content of each partition: values by offset
-     */
-    Combination.Verdict judge(Map<Integer, TreeMap<Long, Long>> log) throws Exception {
+    /** Lets the group finish the topic, stops it and judges what it was told. Precondition: nobody writes. */
+    Combination.Verdict judge() throws Exception {
+        var log = workload.read();
         var longestPause = Duration.ofNanos(history.longestPauseNanos());
         var found = new ArrayList<String>();
         try {

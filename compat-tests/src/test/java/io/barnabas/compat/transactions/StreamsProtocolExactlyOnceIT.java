@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(1_800)
 class StreamsProtocolExactlyOnceIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int INSTANCES = 3;
     private static final Map<String, String> SETTINGS = Map.of(
             "default.replication.factor", "3",
