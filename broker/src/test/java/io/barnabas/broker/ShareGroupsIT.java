@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +25,13 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,6 +123,19 @@ class ShareGroupsIT {
         var added = offsets("grows").get(new TopicPartition("grows", 1));
         assertEquals(0, added.startOffset());
         assertEquals(Optional.of(3L), added.lag());
+
+        heartbeat("grows", -1, "grows");
+        var settings = new HashMap<>(broker.clientSettings());
+        settings.put("group.id", "grows");
+        var read = new ArrayList<Long>();
+        try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of("grows"));
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.offset()));
+                return read.size() >= 3;
+            });
+        }
+        assertEquals(List.of(0L, 1L, 2L), read);
     }
 
     @Test
