@@ -153,11 +153,20 @@ public final class WireReader {
             var text = new String(
                     buffer.array(), buffer.arrayOffset() + buffer.position(), length, StandardCharsets.UTF_8);
             buffer.position(buffer.position() + length);
-            return text;
+            return writable(text, length);
         }
         var bytes = new byte[length];
         buffer.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
+        return writable(new String(bytes, StandardCharsets.UTF_8), length);
+    }
+
+    /** A byte that is not UTF-8 becomes a character of three bytes, so a string may not fit into a record any more. */
+    private static String writable(String text, int length) {
+        if (length > MAX_STRING_BYTES / 3 && Utf8.sizeBytes(text) > MAX_STRING_BYTES) {
+            throw new MalformedMessageException("a string is longer than the limit of " + MAX_STRING_BYTES
+                    + " bytes once its bytes that are not UTF-8 are replaced");
+        }
+        return text;
     }
 
     public byte[] bytes(boolean compact) {
