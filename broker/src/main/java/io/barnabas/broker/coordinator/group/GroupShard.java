@@ -65,7 +65,8 @@ import io.barnabas.protocol.record.RecordBatch;
  */
 public final class GroupShard implements Shard {
     /**
-     * A tick ends after this many records, and the next one follows at once. The records must fit into one batch, and
+     * A tick ends after this many records or a quarter of a batch, and the next one follows at once.
+     * The records must fit into one batch, and
      * after a load the sessions of all members end at the same time.
      */
     private static final int MAX_TICK_RECORDS = 100;
@@ -191,12 +192,21 @@ public final class GroupShard implements Shard {
     @Override
     public Decision tick(Moment now) {
         var builder = new DecisionBuilder(now);
-        while (builder.records().size() < MAX_TICK_RECORDS) {
+        long sizeBytes = 0;
+        while (builder.records().size() < MAX_TICK_RECORDS && sizeBytes <= config.maxRecordBytes() / 4) {
             var due = deadlines.poll(now.steadyMs());
             if (due == null) {
                 break;
             }
+            int before = builder.records().size();
             handle(due.task(), builder);
+            for (var record : builder.records().subList(before, builder.records().size())) {
+                sizeBytes += record.sizeBytes();
+            }
+        }
+        if (sizeBytes > config.maxRecordBytes()) {
+            // Nobody can be refused here. The log would reject the batch, again after each load.
+            builder.allowSplit();
         }
         return builder.decision();
     }

@@ -73,10 +73,6 @@ final class AlterShareGroupOffsetsHandler implements Handler<AlterShareGroupOffs
                 allowed.topics().add(topic);
             }
         }
-        if (!coordinator.memberMemory().hasRoomFor(ShareProtocol.heapBytes(allowed))) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-                    .errorMessage(ShareGroupHandlers.NO_MEMORY));
-        }
         return coordinator
                 .askToWrite(
                         request.groupId(),

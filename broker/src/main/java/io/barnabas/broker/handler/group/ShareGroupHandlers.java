@@ -11,8 +11,6 @@ import io.barnabas.broker.share.groups.ShareOffsets;
 
 /** The handlers for the members and the administrators of share groups. */
 public final class ShareGroupHandlers {
-    static final String NO_MEMORY = "The groups of this broker use all the memory that they may. Try again later.";
-
     private ShareGroupHandlers() {}
 
     /** Lists them. {@code whyOff} returns why share groups are not served, or nothing if they are. */

@@ -73,10 +73,7 @@ final class ShareGroupHeartbeatHandler implements Handler<ShareGroupHeartbeatReq
                 && !topics.stream().allMatch(topic -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic))) {
             return Optional.of(failure(context, request, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
         }
-        return coordinator.memberMemory().hasRoomFor(ShareProtocol.heapBytes(request))
-                ? Optional.empty()
-                : Optional.of(failure(context, request, ErrorCode.COORDINATOR_NOT_AVAILABLE)
-                        .errorMessage(ShareGroupHandlers.NO_MEMORY));
+        return Optional.empty();
     }
 
     @Override

@@ -40,6 +40,7 @@ final class ShareDriver {
     final ArrayDeque<StateWork> work = new ArrayDeque<>();
     FakeTopics topics = FakeTopics.NONE.with("t", 2);
     GroupShard shard;
+    long roomBytes = Long.MAX_VALUE;
     private long nowMs = 1_700_000_000_000L;
 
     ShareDriver() {
@@ -48,7 +49,7 @@ final class ShareDriver {
 
     /** Rebuilds a shard from the log. Each record is encoded and decoded. */
     GroupShard rebuilt() {
-        var config = new ShareGroupConfig(MAX_SIZE, id -> new Pace(SESSION_MS, INTERVAL_MS, 1_000));
+        var config = new ShareGroupConfig(MAX_SIZE, id -> new Pace(SESSION_MS, INTERVAL_MS, 1_000), bytes -> bytes <= roomBytes);
         var rebuilt = new GroupShard(
                 ShardDriver.config(10),
                 ShardDriver.consumerConfig(10, ConsumerGroupConfig.Migration.BIDIRECTIONAL),
@@ -92,6 +93,10 @@ final class ShareDriver {
     }
 
     void take(Decision decision) {
+        long sizeBytes = decision.records().stream().mapToLong(CoordinatorRecord::sizeBytes).sum();
+        if (decision.atomic() && sizeBytes > ShardDriver.config(10).maxRecordBytes()) {
+            throw new AssertionError("The log would reject a batch of " + sizeBytes + " bytes");
+        }
         log.addAll(decision.records());
         for (var effect : decision.effects()) {
             if (effect instanceof StateWork due) {

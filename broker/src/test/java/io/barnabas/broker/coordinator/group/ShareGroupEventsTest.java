@@ -58,7 +58,7 @@ class ShareGroupEventsTest {
                 while (!driver.work.isEmpty()) {
                     endWork(false);
                 }
-                driver.pass(5_000);
+                driver.pass(40_000);
                 MEMBERS.forEach(member -> driver.heartbeat(member, 0, "t", "u"));
             }
             var read = new HashSet<String>();

@@ -13,13 +13,18 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.group.share.StateWork;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
 import io.barnabas.broker.coordinator.group.state.Notice;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.coordinator.ShareGroupMemberMetadataKey;
+import io.barnabas.protocol.coordinator.ShareGroupMemberMetadataValue;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
+import io.barnabas.protocol.message.ShareGroupHeartbeatRequest;
+import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.junit.jupiter.api.Test;
 
@@ -209,6 +214,61 @@ class ShareGroupTest {
         driver.topics = driver.topics.with("wide", 130_000);
         assertTrue(driver.heartbeat("a", 0, "wide").errorMessage().contains("message.max.bytes"));
         assertTrue(driver.work.isEmpty());
+    }
+
+    @Test
+    void sessionsThatEndTogetherFitIntoBatches() {
+        String id = "g".repeat(32_000);
+        for (int i = 0; i < 20; i++) {
+            var key = new ShareGroupMemberMetadataKey().groupId(id).memberId("m" + i);
+            driver.log.add(CoordinatorRecord.of(key, new ShareGroupMemberMetadataValue(), 0));
+        }
+        driver.failOver();
+        driver.pass(ShareDriver.SESSION_MS);
+        assertEquals("Empty", driver.share().describe(id).groupState());
+    }
+
+    @Test
+    void aNewGroupNeedsAShortIdAndMemoryForItsMembersAndPartitions() {
+        var join = new ShareGroupHeartbeatRequest()
+                .groupId("g".repeat(1_001))
+                .memberId("a")
+                .subscribedTopicNames(List.of("t"));
+        var call = driver.ask(pending -> driver.share().heartbeat(driver.now(), ShareDriver.CALLER, join, pending));
+        assertEquals(ErrorCode.INVALID_GROUP_ID.code(), ((ShareGroupHeartbeatResponse) call.response()).errorCode());
+
+        short noRoom = ErrorCode.COORDINATOR_NOT_AVAILABLE.code();
+        driver.roomBytes = 0;
+        assertEquals(noRoom, driver.heartbeat("a", 0, "t").errorCode());
+        assertEquals(noRoom, ((AlterShareGroupOffsetsResponse) driver.alter("t", 0, 0).response()).errorCode());
+        assertEquals(List.of(), driver.log);
+
+        driver.roomBytes = 10_000;
+        driver.topics = driver.topics.with("t", 100);
+        assertEquals(noRoom, driver.heartbeat("a", 0, "t").errorCode());
+        assertTrue(driver.work.isEmpty());
+        driver.roomBytes = 0;
+        assertEquals(noRoom, driver.heartbeat("b", 0, "t").errorCode());
+        assertEquals(0, driver.heartbeat("a", -1).errorCode());
+    }
+
+    @Test
+    void noStateIsCreatedWhileADeletionOfTheFormerCoordinatorMayArrive() {
+        driver.assigned("a");
+        driver.heartbeat("a", -1);
+        driver.deleteOffsets("t");
+        driver.work.clear();
+        driver.failOver();
+        driver.deleteGroup();
+        driver.finish();
+
+        var altered = (AlterShareGroupOffsetsResponse) driver.alter("t", 0, 0).response();
+        assertEquals(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code(), altered.errorCode());
+        assertEquals(0, driver.heartbeat("a", 0, "t").errorCode());
+        assertTrue(driver.work.isEmpty());
+        driver.pass(35_000);
+        driver.heartbeat("a", 0, "t");
+        assertEquals(2, driver.finish().size());
     }
 
     /** An earlier release skipped the records of the share group, and gave its id to another group. */

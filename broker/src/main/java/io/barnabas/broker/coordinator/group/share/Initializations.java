@@ -1,6 +1,7 @@
 package io.barnabas.broker.coordinator.group.share;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,14 +20,32 @@ import io.barnabas.protocol.Uuid;
 final class Initializations {
     /** The partition's leader applies {@code share.auto.offset.reset}. */
     private static final long LEADER_CHOOSES = -1;
+    /** Longer than a broker repeats a call to the share coordinator. */
+    private static final long LATE_CALLS_MS = 35_000;
 
     private final ShardParts parts;
+    private final ShareGroupConfig config;
+    /** By group id, the steady time until which a deletion may still arrive. It outlives the group. */
+    private final Map<String, Long> heldBack = new HashMap<>();
 
     /** The offset at which a share partition starts. */
     record Start(TopicFacts topic, int partition, long offset) {}
 
-    Initializations(ShardParts parts) {
+    Initializations(ShardParts parts, ShareGroupConfig config) {
         this.parts = parts;
+        this.config = config;
+    }
+
+    /** Called when a deletion may still be on its way. It has no epoch, and would delete new state too. */
+    void holdBack(String groupId, DecisionBuilder builder) {
+        heldBack.values().removeIf(untilMs -> untilMs <= builder.steadyMs());
+        heldBack.put(groupId, builder.steadyMsIn(LATE_CALLS_MS));
+    }
+
+    /** Returns how long a group's heartbeats must wait before they begin work; 0 if they need not. */
+    long waitMs(ShareGroup group, DecisionBuilder builder) {
+        long untilMs = Math.max(group.queue().retryMs(), heldBack.getOrDefault(group.id(), Long.MIN_VALUE));
+        return Math.max(untilMs, builder.steadyMs()) - builder.steadyMs();
     }
 
     /**
@@ -57,6 +76,11 @@ final class Initializations {
             then.run(Map.of(), builder);
             return null;
         }
+        if (builder.steadyMs() < heldBack.getOrDefault(group.id(), Long.MIN_VALUE)) {
+            return new Refusal(
+                    ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+                    "An earlier deletion of this group's offsets may still be under way. Try again.");
+        }
         var stored = group.stored().copy();
         starts.forEach(start -> stored.beginInitializing(start.topic(), start.partition()));
         var record = ShareRecords.stored(group.id(), stored);
@@ -67,6 +91,10 @@ final class Initializations {
                     ErrorCode.UNKNOWN_SERVER_ERROR,
                     "The list of the group's partitions takes " + record.sizeBytes() + " bytes, but the limit is "
                             + limit + " (half of message.max.bytes).");
+        }
+        var noRoom = config.refusalOf(stored.heapBytes(group.id()) - group.stored().heapBytes(group.id()));
+        if (noRoom != null) {
+            return noRoom;
         }
         int stateEpoch = unusedEpoch(group, builder);
         parts.writer().write(List.of(record), builder);

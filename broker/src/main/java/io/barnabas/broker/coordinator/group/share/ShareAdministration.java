@@ -36,9 +36,11 @@ final class ShareAdministration {
     private static final ErrorCode UNKNOWN = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
     private final ShardParts parts;
+    private final ShareGroupConfig config;
     private final Initializations initializations;
 
-    ShareAdministration(ShardParts parts, Initializations initializations) {
+    ShareAdministration(ShardParts parts, ShareGroupConfig config, Initializations initializations) {
+        this.config = config;
         this.parts = parts;
         this.initializations = initializations;
     }
@@ -87,18 +89,23 @@ final class ShareAdministration {
                 }
             }
         }
-        if (parts.groups().find(request.groupId()) == null) {
-            if (starts.isEmpty()) {
-                builder.reply(pending, response);
-                return;
-            }
-            parts.writer().write(List.of(ShareRecords.epoch(request.groupId(), ShareGroup.FIRST_EPOCH, 0)), builder);
-        }
         Consumer<Refusal> refuse = refusal -> builder.reply(
                 pending,
                 new AlterShareGroupOffsetsResponse()
                         .errorCode(refusal.error().code())
                         .errorMessage(refusal.message()));
+        if (parts.groups().find(request.groupId()) == null) {
+            if (starts.isEmpty()) {
+                builder.reply(pending, response);
+                return;
+            }
+            var refusal = config.refusalOfNewGroup(request.groupId());
+            if (refusal != null) {
+                refuse.accept(refusal);
+                return;
+            }
+            parts.writer().write(List.of(ShareRecords.epoch(request.groupId(), ShareGroup.FIRST_EPOCH, 0)), builder);
+        }
         var group = admit(request.groupId(), later -> alterOffsets(request, pending, later), refuse);
         if (group == null) {
             return;
@@ -182,6 +189,9 @@ final class ShareAdministration {
         }
         parts.writer().write(List.of(ShareRecords.stored(group.id(), marked)), builder);
         StateQueue.Sequel sequel = (failures, later) -> {
+            if (!failures.isEmpty()) {
+                initializations.holdBack(group.id(), later);
+            }
             var gone = new HashSet<>(topicIds);
             failures.keySet().forEach(key -> gone.remove(key.topicId()));
             forget(group, gone::contains, later);

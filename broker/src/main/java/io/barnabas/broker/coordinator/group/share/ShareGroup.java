@@ -26,6 +26,7 @@ import io.barnabas.protocol.ErrorCode;
 final class ShareGroup implements Group {
     static final String TYPE = "share";
     static final int FIRST_EPOCH = 1;
+    static final int MAX_ID_LENGTH = 1_000;
     /** Approximate heap size of a group without members. It counts, because a share group never expires. */
     static final int OBJECT_BYTES = 1_000;
 
@@ -52,7 +53,7 @@ final class ShareGroup implements Group {
     ShareGroup(String id, Deadlines<Alarm> deadlines) {
         this.id = id;
         this.deadlines = deadlines;
-        grow(OBJECT_BYTES);
+        grow(OBJECT_BYTES + id.length());
     }
 
     void replayEpoch(int next, long hash) {
@@ -66,7 +67,7 @@ final class ShareGroup implements Group {
     }
 
     void replayStored(StoredPartitions next) {
-        grow(next.heapBytes() - stored.heapBytes());
+        grow(next.heapBytes(id) - stored.heapBytes(id));
         stored = next;
         checkedVersion = -1;
     }
@@ -76,7 +77,7 @@ final class ShareGroup implements Group {
         var before = members.get(memberId);
         var after = change.apply(before == null ? ShareMember.unknown(memberId) : before);
         members.put(memberId, after);
-        grow(after.heapBytes() - (before == null ? 0 : before.heapBytes()));
+        grow(after.heapBytes(id) - (before == null ? 0 : before.heapBytes(id)));
         resubscribe(before == null ? Set.of() : before.profile().topics(), after.profile().topics());
         stateCount.move(Count.SHARE_STABLE);
     }
@@ -84,7 +85,7 @@ final class ShareGroup implements Group {
     void replayMemberGone(String memberId) {
         var gone = members.remove(memberId);
         if (gone != null) {
-            grow(-gone.heapBytes());
+            grow(-gone.heapBytes(id));
             resubscribe(gone.profile().topics(), Set.of());
             stateCount.move(members.isEmpty() ? Count.SHARE_EMPTY : Count.SHARE_STABLE);
         }

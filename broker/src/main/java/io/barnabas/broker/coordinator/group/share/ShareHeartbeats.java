@@ -73,7 +73,7 @@ final class ShareHeartbeats {
             return refused(ShareDescriptions.notFound(request.groupId(), found));
         }
         var known = group == null ? null : group.member(request.memberId());
-        var refusal = group == null ? null : refusal(group, known, request);
+        var refusal = group == null ? config.refusalOfNewGroup(request.groupId()) : refusal(group, known, request);
         if (refusal != null) {
             return refused(refusal);
         }
@@ -90,6 +90,12 @@ final class ShareHeartbeats {
                         ErrorCode.UNKNOWN_SERVER_ERROR,
                         "The record of this member takes " + record.sizeBytes() + " bytes, but the limit is "
                                 + parts.config().maxRecordBytes() + " (message.max.bytes)."));
+            }
+            long growth = before.withProfile(profile).heapBytes(request.groupId())
+                    - (known == null ? 0 : known.heapBytes(request.groupId()));
+            var noRoom = config.refusalOf(growth);
+            if (noRoom != null) {
+                return refused(noRoom);
             }
             parts.writer().write(List.of(record), builder);
         }
@@ -154,7 +160,7 @@ final class ShareHeartbeats {
         var after = reconcile(group, group.member(before.id()), resubscribed, topics, builder);
         if (missing.isEmpty()) {
             ShareRebalances.settle(group, builder);
-        } else if (!group.queue().isBusy() && builder.steadyMs() >= group.queue().retryMs()) {
+        } else if (!group.queue().isBusy() && initializations.waitMs(group, builder) == 0) {
             var refusal = initializations.begin(group, missing, (failures, later) -> {}, builder);
             if (refusal != null) {
                 return refused(refusal);
@@ -205,14 +211,14 @@ final class ShareHeartbeats {
      * Kafka always returns the configured interval, so that a new group is idle for that long. Here it is the maximum:
      * after a change members ask sooner, and then less and less often (decisions/0003).
      */
-    private static int intervalMs(ShareGroup group, Topics topics, Pace pace, DecisionBuilder builder) {
+    private int intervalMs(ShareGroup group, Topics topics, Pace pace, DecisionBuilder builder) {
         var queue = group.queue();
         long ageMs = builder.epochMs() - group.targetTimestampMs();
         long wantedMs;
         if (queue.isBusy()) {
             wantedMs = Math.max(SHORTEST_WAIT_FOR_STATE_MS, (builder.steadyMs() - queue.startedMs()) / PART_OF_WAITING);
         } else if (group.checkedVersion() != topics.changeVersion()) {
-            wantedMs = Math.max(SHORTEST_INTERVAL_MS, Math.max(queue.retryMs(), builder.steadyMs()) - builder.steadyMs());
+            wantedMs = Math.max(SHORTEST_INTERVAL_MS, initializations.waitMs(group, builder));
         } else if (ageMs < 0) {
             wantedMs = pace.heartbeatIntervalMs();
         } else {

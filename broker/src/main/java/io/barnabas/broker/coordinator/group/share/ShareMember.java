@@ -21,7 +21,7 @@ record ShareMember(
         int previousEpoch,
         Map<Uuid, Set<Integer>> assigned) {
     /** Approximate heap size of a partition in a set. */
-    static final int PARTITION_BYTES = 60;
+    private static final int PARTITION_BYTES = 60;
 
     /** What a member says about itself. */
     record Profile(String rackId, String clientId, String clientHost, Set<String> topics) {
@@ -44,8 +44,9 @@ record ShareMember(
         return new ShareMember(id, profile, target, nextEpoch, nextPreviousEpoch, nextAssigned);
     }
 
-    long heapBytes() {
-        long bytes = (long) Member.OBJECT_BYTES + profile.clientId().length();
+    /** The names of the member's four timers contain the id of its group. */
+    long heapBytes(String groupId) {
+        long bytes = Member.OBJECT_BYTES + 4L * groupId.length() + profile.clientId().length();
         bytes += profile.rackId() == null ? 0 : profile.rackId().length();
         for (String topic : profile.topics()) {
             bytes += MemberProfile.TOPIC_BYTES + topic.length();

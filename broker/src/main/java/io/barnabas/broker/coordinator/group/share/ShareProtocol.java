@@ -18,8 +18,6 @@ import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.Cause;
 import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupProtocol;
-import io.barnabas.broker.coordinator.group.state.Member;
-import io.barnabas.broker.coordinator.group.state.MemberProfile;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.share.ShareKey;
@@ -40,6 +38,7 @@ public final class ShareProtocol implements GroupProtocol {
     private final ShareGroupConfig config;
     private final ShareReplay replay;
     private final ShareRebalances rebalances;
+    private final Initializations initializations;
     private final ShareHeartbeats heartbeats;
     private final ShareAdministration administration;
     private final Deadlines.Deadline<Alarm> sweep;
@@ -52,9 +51,9 @@ public final class ShareProtocol implements GroupProtocol {
         this.config = config;
         this.replay = new ShareReplay(parts.groups(), parts.deadlines());
         this.rebalances = new ShareRebalances(parts);
-        var initializations = new Initializations(parts);
+        this.initializations = new Initializations(parts, config);
         this.heartbeats = new ShareHeartbeats(parts, config, rebalances, initializations);
-        this.administration = new ShareAdministration(parts, initializations);
+        this.administration = new ShareAdministration(parts, config, initializations);
         this.sweep = parts.deadlines().timer("share sweep", new SweepDue());
     }
 
@@ -71,6 +70,9 @@ public final class ShareProtocol implements GroupProtocol {
             group.settle();
             // Calls of the former coordinator may still be on their way.
             group.queue().used(group.generation());
+            if (group.stored().isDeletingAny()) {
+                initializations.holdBack(group.id(), builder);
+            }
             parts.deadlines().schedule(sweep, builder.steadyMsIn(SWEEP_DELAY_MS));
         }
     }
@@ -113,26 +115,6 @@ public final class ShareProtocol implements GroupProtocol {
     public static Optional<ShareGroupHeartbeatResponse> check(ShareGroupHeartbeatRequest request) {
         return Optional.ofNullable(ShareHeartbeats.flaw(request))
                 .map(flaw -> ShareHeartbeats.refused(new Refusal(ErrorCode.INVALID_REQUEST, flaw)));
-    }
-
-    /** The approximate heap size of what a heartbeat may add. */
-    public static long heapBytes(ShareGroupHeartbeatRequest request) {
-        long bytes = request.memberEpoch() == 0 ? ShareGroup.OBJECT_BYTES + Member.OBJECT_BYTES : 0;
-        if (request.memberEpoch() >= 0 && request.subscribedTopicNames() != null) {
-            for (String topic : request.subscribedTopicNames()) {
-                bytes += MemberProfile.TOPIC_BYTES + topic.length();
-            }
-        }
-        return bytes;
-    }
-
-    /** The approximate heap size of what new offsets may add. */
-    public static long heapBytes(AlterShareGroupOffsetsRequest request) {
-        long bytes = ShareGroup.OBJECT_BYTES;
-        for (var topic : request.topics()) {
-            bytes += MemberProfile.TOPIC_BYTES + (long) topic.partitions().size() * ShareMember.PARTITION_BYTES;
-        }
-        return bytes;
     }
 
     /** Handles a ShareGroupHeartbeat. Precondition: the request passed {@link #check}. */

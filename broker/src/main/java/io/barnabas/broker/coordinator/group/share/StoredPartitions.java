@@ -21,6 +21,9 @@ import io.barnabas.protocol.coordinator.ShareGroupStatePartitionMetadataValue.To
  * forgotten if the work is interrupted. A decision changes a {@link #copy} and writes it as a record.
  */
 final class StoredPartitions {
+    /** Approximate heap size of a partition here and in the share coordinator, without the group id. */
+    private static final int PARTITION_BYTES = 300;
+
     private final Map<Uuid, String> names = new HashMap<>();
     private final Map<Uuid, Set<Integer>> initializing = new TreeMap<>();
     private final Map<Uuid, Set<Integer>> initialized = new TreeMap<>();
@@ -71,6 +74,10 @@ final class StoredPartitions {
         return new TreeSet<>(names.keySet());
     }
 
+    boolean isDeletingAny() {
+        return !deleting.isEmpty();
+    }
+
     boolean has(Uuid topic) {
         return names.containsKey(topic);
     }
@@ -115,11 +122,11 @@ final class StoredPartitions {
         deleting.remove(topic);
     }
 
-    long heapBytes() {
+    long heapBytes(String groupId) {
         long partitions = 0;
         for (var stage : List.of(initializing, initialized)) {
             partitions += stage.values().stream().mapToLong(Set::size).sum();
         }
-        return 2L * names.size() * MemberProfile.TOPIC_BYTES + partitions * ShareMember.PARTITION_BYTES;
+        return 2L * names.size() * MemberProfile.TOPIC_BYTES + partitions * (PARTITION_BYTES + groupId.length());
     }
 }
