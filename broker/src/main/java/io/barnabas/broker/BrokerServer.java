@@ -161,7 +161,8 @@ public final class BrokerServer implements AutoCloseable {
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
                 readers);
-        handlers = BrokerHandlers.forClients(context, replicas, groups, transactions, share, shareFetch, autoTopics, parts, authorizer);
+        handlers = BrokerHandlers.forClients(
+                context, replicas, groups, transactions, share, shareFetch, autoTopics, parts, authorizer);
         logs.checkSpace();
         missing = MissingReplicas.among(metadata.image(), config.nodeId(), logs);
         missing.markOffline(logs, partitions());

@@ -1,5 +1,8 @@
 package io.barnabas.broker;
 
+import java.util.List;
+import java.util.concurrent.Executor;
+
 import io.barnabas.broker.config.GroupSettings;
 import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.handler.share.ShareAcknowledgeHandler;
@@ -15,8 +18,6 @@ import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.storage.dir.LogDirectory;
-import java.util.List;
-import java.util.concurrent.Executor;
 
 /** The part of a broker that hands out the records of its partitions to share groups. */
 final class ShareFetchPart {

@@ -30,7 +30,8 @@ final class ShareGroupsPart {
         coordinator.addProtocol(parts -> new ShareProtocol(parts, config));
         coordinator.onEffect(StateWork.class, new StateCalls(coordinator, states)::make);
         var types = new GroupTypes(context.config());
-        var offsets = new ShareOffsets(cluster, states, new LatestOffsets(cluster, replicas.partitions(), context.peers()));
+        var offsets =
+                new ShareOffsets(cluster, states, new LatestOffsets(cluster, replicas.partitions(), context.peers()));
         handlers = ShareGroupHandlers.all(
                 coordinator, () -> types.refusalOfShareGroups(cluster.image()), cluster, offsets);
     }

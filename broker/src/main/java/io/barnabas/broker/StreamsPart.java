@@ -1,5 +1,7 @@
 package io.barnabas.broker;
 
+import java.util.List;
+
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.Forwarding;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -7,7 +9,6 @@ import io.barnabas.broker.handler.streams.StreamsHandlers;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.streams.StreamsGroups;
 import io.barnabas.broker.streams.TopologyTopics;
-import java.util.List;
 
 /** The part of a broker that serves streams groups. */
 final class StreamsPart {

@@ -40,16 +40,21 @@ class DeadLetterFailoverIT {
     private static final String KEYS = "errors.deadletterqueue.";
     /** The brokers cannot create a topic with nine replicas, so the letter waits until the test has created it. */
     private static final Map<String, String> SETTINGS = Map.of(
-            KEYS + "auto.create.topics.enable", "true",
-            "default.replication.factor", "9",
-            "offsets.topic.replication.factor", "3");
+            KEYS + "auto.create.topics.enable",
+            "true",
+            "default.replication.factor",
+            "9",
+            "offsets.topic.replication.factor",
+            "3");
 
     /** KAFKA-20672. */
     @Test
     void theNextLeaderWritesTheLetterAndTheStartMoves(@TempDir Path home) throws Exception {
         try (var cluster = TestCluster.start(home, SETTINGS);
                 var admin = Admin.create(client(cluster))) {
-            admin.createTopics(List.of(new NewTopic("jobs", Map.of(0, List.of(1, 2))))).all().get();
+            admin.createTopics(List.of(new NewTopic("jobs", Map.of(0, List.of(1, 2)))))
+                    .all()
+                    .get();
             var configs = List.of(
                     set(KEYS + "topic.name", "dlq.jobs"),
                     set(KEYS + "copy.record.enable", "true"),
@@ -69,19 +74,24 @@ class DeadLetterFailoverIT {
 
             try (var consumer = shareConsumer(cluster)) {
                 consumer.acknowledge(first(consumer::poll), AcknowledgeType.REJECT);
-                assertEquals(List.of(Optional.empty()), List.copyOf(consumer.commitSync().values()));
+                assertEquals(
+                        List.of(Optional.empty()),
+                        List.copyOf(consumer.commitSync().values()));
                 assertEquals(0, states.summary(key).toCompletableFuture().get().startOffset());
 
                 cluster.stop(1);
                 var letters = new NewTopic("dlq.jobs", Map.of(0, List.of(3, 2)));
-                admin.createTopics(List.of(letters.configs(Map.of(KEYS + "group.enable", "true")))).all().get();
+                admin.createTopics(List.of(letters.configs(Map.of(KEYS + "group.enable", "true"))))
+                        .all()
+                        .get();
 
                 await().atMost(PATIENCE).pollInSameThread().until(() -> {
                     assertEquals(0, consumer.poll(POLL).count());
                     return states.summary(key).toCompletableFuture().get().startOffset() == 1;
                 });
             }
-            try (var reader = new KafkaConsumer<>(client(cluster), new StringDeserializer(), new StringDeserializer())) {
+            try (var reader =
+                    new KafkaConsumer<>(client(cluster), new StringDeserializer(), new StringDeserializer())) {
                 reader.assign(List.of(new TopicPartition("dlq.jobs", 0)));
                 reader.seekToBeginning(reader.assignment());
                 assertEquals("poison", first(reader::poll).value());

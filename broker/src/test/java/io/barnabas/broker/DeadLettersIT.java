@@ -73,7 +73,8 @@ class DeadLettersIT {
     void allLettersArriveThoughTogetherTheyExceedTheLimitOfTheTopic() throws Exception {
         for (int leader : List.of(HERE, ELSEWHERE)) {
             var name = "many-" + leader;
-            var values = IntStream.range(0, 200).mapToObj(i -> i + "x".repeat(300)).toList();
+            var values =
+                    IntStream.range(0, 200).mapToObj(i -> i + "x".repeat(300)).toList();
             var source = source(name, "dlq." + name, true, values);
             letterTopic("dlq." + name, leader, Map.of("max.message.bytes", "4000"));
 
@@ -164,7 +165,10 @@ class DeadLettersIT {
     }
 
     private static boolean write(ShareKey source, Range... ranges) throws Exception {
-        return letters().write(source, List.of(ranges)).toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return letters()
+                .write(source, List.of(ranges))
+                .toCompletableFuture()
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static Map<String, Object> client() {
@@ -228,7 +232,8 @@ class DeadLettersIT {
 
     private static String headers(ConsumerRecord<String, String> letter) {
         return Arrays.stream(letter.headers().toArray())
-                .map(header -> header.key().substring("__dlq.errors.".length()) + "=" + new String(header.value(), UTF_8))
+                .map(header ->
+                        header.key().substring("__dlq.errors.".length()) + "=" + new String(header.value(), UTF_8))
                 .collect(Collectors.joining(" "));
     }
 }

@@ -146,12 +146,13 @@ class EveryGroupVersionIT {
                         ErrorCode.INVALID_REQUEST.code(),
                         found.coordinators().get(0).errorCode());
             } else {
-                TestNodes.await("the share coordinator is found", () -> client.call(
-                                        request, 6, FindCoordinatorResponse.class)
-                                .coordinators()
-                                .get(0)
-                                .errorCode()
-                        == 0);
+                TestNodes.await(
+                        "the share coordinator is found",
+                        () -> client.call(request, 6, FindCoordinatorResponse.class)
+                                        .coordinators()
+                                        .get(0)
+                                        .errorCode()
+                                == 0);
             }
         }
         var unknown = new FindCoordinatorRequest().keyType((byte) 9);

@@ -1,8 +1,5 @@
 package io.barnabas.broker;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,10 +35,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Share groups in a running broker, with its share coordinator. */
 class ShareGroupsIT {
-    private static final Map<String, String> SETTINGS =
-            Map.of("admin.listeners", AdminPages.ANY_PORT);
+    private static final Map<String, String> SETTINGS = Map.of("admin.listeners", AdminPages.ANY_PORT);
 
     @TempDir
     static Path folder;
@@ -66,7 +65,9 @@ class ShareGroupsIT {
     }
 
     private static void topic(String name, int partitions) throws Exception {
-        admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1))).all().get();
+        admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1)))
+                .all()
+                .get();
     }
 
     private static void produce(String topic, int partition, int count) throws Exception {
@@ -116,7 +117,9 @@ class ShareGroupsIT {
     void partitionsThatAreAddedLaterSkipNothing() throws Exception {
         topic("grows", 1);
         joinUntilAssigned("grows", "grows", 1);
-        admin.createPartitions(Map.of("grows", NewPartitions.increaseTo(2))).all().get();
+        admin.createPartitions(Map.of("grows", NewPartitions.increaseTo(2)))
+                .all()
+                .get();
         produce("grows", 1, 3);
         joinUntilAssigned("grows", "grows", 2);
 
@@ -144,9 +147,12 @@ class ShareGroupsIT {
         produce("reset", 0, 5);
         var partition = new TopicPartition("reset", 0);
         for (long offset : new long[] {4, 1}) {
-            admin.alterShareGroupOffsets("reset", Map.of(partition, offset)).all().get();
+            admin.alterShareGroupOffsets("reset", Map.of(partition, offset))
+                    .all()
+                    .get();
             assertEquals(offset, offsets("reset").get(partition).startOffset());
-            assertEquals(Optional.of(5 - offset), offsets("reset").get(partition).lag());
+            assertEquals(
+                    Optional.of(5 - offset), offsets("reset").get(partition).lag());
         }
         admin.deleteShareGroupOffsets("reset", Set.of("reset")).all().get();
         assertEquals(Map.of(), offsets("reset"));
@@ -168,9 +174,12 @@ class ShareGroupsIT {
         assertEquals(0, heartbeat("gone", -1, "gone").errorCode());
         admin.deleteShareGroups(List.of("gone")).all().get();
         var named = Map.of("gone", new ListShareGroupOffsetsSpec().topicPartitions(List.of(partition)));
-        var left = admin.listShareGroupOffsets(named).partitionsToOffsetInfo("gone").get();
+        var left = admin.listShareGroupOffsets(named)
+                .partitionsToOffsetInfo("gone")
+                .get();
         assertEquals(Collections.singletonMap(partition, null), left);
-        assertTrue(admin.listGroups().all().get().stream().noneMatch(group -> group.groupId().equals("gone")));
+        assertTrue(admin.listGroups().all().get().stream()
+                .noneMatch(group -> group.groupId().equals("gone")));
     }
 
     private static double metric(String series) throws Exception {

@@ -1,8 +1,5 @@
 package io.barnabas.broker;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** The offsets of a share group whose coordinators and partitions are on different brokers. */
 @Tag("slow")
 class ShareOffsetsClusterIT {
@@ -40,12 +40,15 @@ class ShareOffsetsClusterIT {
             int coordinator;
             try (var admin = Admin.create(settings);
                     var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-                admin.createTopics(List.of(new NewTopic("t", 3, (short) 3))).all().get();
+                admin.createTopics(List.of(new NewTopic("t", 3, (short) 3)))
+                        .all()
+                        .get();
                 cluster.awaitTopics("t");
                 for (int partition = 0; partition < 3; partition++) {
                     starts.put(new TopicPartition("t", partition), (long) partition);
                     for (int i = 0; i < 3; i++) {
-                        producer.send(new ProducerRecord<>("t", partition, "k", "v")).get();
+                        producer.send(new ProducerRecord<>("t", partition, "k", "v"))
+                                .get();
                     }
                 }
                 admin.alterShareGroupOffsets("g", starts).all().get();
@@ -67,8 +70,8 @@ class ShareOffsetsClusterIT {
                 .partitionsToOffsetInfo("g")
                 .get();
         var lags = new TreeMap<Integer, Long>();
-        offsets.forEach((partition, offset) ->
-                lags.put(partition.partition(), offset == null ? -1 : offset.lag().orElse(-1L)));
+        offsets.forEach((partition, offset) -> lags.put(
+                partition.partition(), offset == null ? -1 : offset.lag().orElse(-1L)));
         return List.copyOf(lags.values());
     }
 

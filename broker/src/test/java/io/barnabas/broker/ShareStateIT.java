@@ -61,7 +61,9 @@ class ShareStateIT {
             assertEquals(Outcome.DONE, get(states.write(kept, accept(5))));
 
             await().atMost(PATIENCE).until(() -> offset(admin, OffsetSpec.earliest()) >= end);
-            assertEquals(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, get(states.summary(gone)).error());
+            assertEquals(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    get(states.summary(gone)).error());
             var prefix = "kafka_server_share_coordinator_metrics_";
             await().atMost(PATIENCE).until(() -> pages.get("/metrics").body().contains(prefix + "last_pruned_offset{"));
             var metrics = pages.get("/metrics").body();
@@ -104,7 +106,9 @@ class ShareStateIT {
             var both = List.of(new StateBatch(2, 3, StateBatch.ACKNOWLEDGED, (short) 1));
             for (var key : keys) {
                 assertEquals(new State(ErrorCode.NONE, null, 1, 0, both), get(other.read(key, 1)));
-                assertEquals(ErrorCode.FENCED_LEADER_EPOCH, get(states.write(key, accept(4))).error());
+                assertEquals(
+                        ErrorCode.FENCED_LEADER_EPOCH,
+                        get(states.write(key, accept(4))).error());
                 assertEquals(new ShareStates.Summary(ErrorCode.NONE, null, 1, 1, 0, 1), get(states.summary(key)));
             }
             allSucceed(keys, states::delete);
@@ -126,7 +130,9 @@ class ShareStateIT {
     }
 
     private static Uuid create(Admin admin, TestBroker broker, String topic, int partitions) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1))).all().get();
+        admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1)))
+                .all()
+                .get();
         var cluster = broker.broker().cluster();
         await().atMost(PATIENCE).until(() -> !cluster.topicId(topic).equals(Uuid.ZERO));
         return cluster.topicId(topic);
@@ -134,7 +140,10 @@ class ShareStateIT {
 
     private static long offset(Admin admin, OffsetSpec spec) throws Exception {
         var partition = new org.apache.kafka.common.TopicPartition(STATE_TOPIC, 0);
-        return admin.listOffsets(Map.of(partition, spec)).partitionResult(partition).get().offset();
+        return admin.listOffsets(Map.of(partition, spec))
+                .partitionResult(partition)
+                .get()
+                .offset();
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {

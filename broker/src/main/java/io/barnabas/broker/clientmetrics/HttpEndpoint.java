@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.net.HttpURLConnection;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+
 import javax.net.ssl.SSLException;
 
 import io.barnabas.broker.config.OtlpUrl;

@@ -28,7 +28,10 @@ public final class OtlpUrl {
      * @throws ConfigException if it is no HTTP URL
      */
     public static Optional<OtlpUrl> of(BrokerConfig config) {
-        return config.text(KEY).map(String::strip).filter(text -> !text.isEmpty()).map(OtlpUrl::parse);
+        return config.text(KEY)
+                .map(String::strip)
+                .filter(text -> !text.isEmpty())
+                .map(OtlpUrl::parse);
     }
 
     static void check(BrokerConfig config) {

@@ -112,7 +112,12 @@ public final class GroupCoordinator {
         var host = new ShardHost<>(
                 TOPIC,
                 () -> new GroupShard(
-                        groupConfig, consumerConfig, metadata::topics, patterns, () -> memberId(ids.get()), plugs.protocols()),
+                        groupConfig,
+                        consumerConfig,
+                        metadata::topics,
+                        patterns,
+                        () -> memberId(ids.get()),
+                        plugs.protocols()),
                 LoggedRecords::read,
                 partitions,
                 readers,

@@ -1,20 +1,5 @@
 package io.barnabas.broker.request;
 
-import static io.barnabas.broker.client.access.Operation.ALTER;
-import static io.barnabas.broker.client.access.Operation.ALTER_CONFIGS;
-import static io.barnabas.broker.client.access.Operation.CLUSTER_ACTION;
-import static io.barnabas.broker.client.access.Operation.CREATE;
-import static io.barnabas.broker.client.access.Operation.DELETE;
-import static io.barnabas.broker.client.access.Operation.DESCRIBE;
-import static io.barnabas.broker.client.access.Operation.DESCRIBE_CONFIGS;
-import static io.barnabas.broker.client.access.Operation.IDEMPOTENT_WRITE;
-import static io.barnabas.broker.client.access.Operation.READ;
-import static io.barnabas.broker.client.access.Operation.WRITE;
-import static io.barnabas.broker.request.ResourceType.CLUSTER;
-import static io.barnabas.broker.request.ResourceType.GROUP;
-import static io.barnabas.broker.request.ResourceType.TOPIC;
-import static io.barnabas.broker.request.ResourceType.TRANSACTIONAL_ID;
-
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -66,6 +51,21 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
 import io.barnabas.protocol.message.TxnOffsetCommitResponse;
 import io.barnabas.protocol.wire.ApiMessage;
+
+import static io.barnabas.broker.client.access.Operation.ALTER;
+import static io.barnabas.broker.client.access.Operation.ALTER_CONFIGS;
+import static io.barnabas.broker.client.access.Operation.CLUSTER_ACTION;
+import static io.barnabas.broker.client.access.Operation.CREATE;
+import static io.barnabas.broker.client.access.Operation.DELETE;
+import static io.barnabas.broker.client.access.Operation.DESCRIBE;
+import static io.barnabas.broker.client.access.Operation.DESCRIBE_CONFIGS;
+import static io.barnabas.broker.client.access.Operation.IDEMPOTENT_WRITE;
+import static io.barnabas.broker.client.access.Operation.READ;
+import static io.barnabas.broker.client.access.Operation.WRITE;
+import static io.barnabas.broker.request.ResourceType.CLUSTER;
+import static io.barnabas.broker.request.ResourceType.GROUP;
+import static io.barnabas.broker.request.ResourceType.TOPIC;
+import static io.barnabas.broker.request.ResourceType.TRANSACTIONAL_ID;
 
 /**
  * Checks a second time, apart from the handler, that the client has the right to each resource that a response serves.
@@ -163,7 +163,8 @@ final class ResponseCheck {
                         || all(
                                 topic.partitions(),
                                 partition -> partition.records().sizeBytes() == 0
-                                        && (failed(partition.errorCode()) || failed(partition.acknowledgeErrorCode()))));
+                                        && (failed(partition.errorCode())
+                                                || failed(partition.acknowledgeErrorCode()))));
     }
 
     private boolean passes(ShareAcknowledgeRequest request, ShareAcknowledgeResponse response) {
@@ -355,7 +356,8 @@ final class ResponseCheck {
         return all(
                 response.groups(),
                 group -> (may(DESCRIBE, GROUP, group.groupId())
-                                && (group.topology() == null || all(group.topology().subtopologies(), hidesNothing)))
+                                && (group.topology() == null
+                                        || all(group.topology().subtopologies(), hidesNothing)))
                         || failed(group.errorCode()));
     }
 

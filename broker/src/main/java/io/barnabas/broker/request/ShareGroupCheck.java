@@ -1,10 +1,5 @@
 package io.barnabas.broker.request;
 
-import static io.barnabas.broker.client.access.Operation.DESCRIBE;
-import static io.barnabas.broker.client.access.Operation.READ;
-import static io.barnabas.broker.request.ResourceType.GROUP;
-import static io.barnabas.broker.request.ResourceType.TOPIC;
-
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.DeleteShareGroupOffsetsResponse;
@@ -13,6 +8,11 @@ import io.barnabas.protocol.message.ShareGroupDescribeResponse;
 import io.barnabas.protocol.message.ShareGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
 import io.barnabas.protocol.wire.ApiMessage;
+
+import static io.barnabas.broker.client.access.Operation.DESCRIBE;
+import static io.barnabas.broker.client.access.Operation.READ;
+import static io.barnabas.broker.request.ResourceType.GROUP;
+import static io.barnabas.broker.request.ResourceType.TOPIC;
 
 /** The part of {@link ResponseCheck} for the members and administrators of share groups. */
 final class ShareGroupCheck {
@@ -30,7 +30,9 @@ final class ShareGroupCheck {
     boolean passes(ApiMessage request, ApiMessage any) {
         if (any instanceof ShareGroupHeartbeatResponse response) {
             var topics = ((ShareGroupHeartbeatRequest) request).subscribedTopicNames();
-            return response.errorCode() != 0 || topics == null || topics.stream().allMatch(this::sees);
+            return response.errorCode() != 0
+                    || topics == null
+                    || topics.stream().allMatch(this::sees);
         } else if (any instanceof ShareGroupDescribeResponse response) {
             return response.groups().stream().allMatch(this::passes);
         } else if (any instanceof DescribeShareGroupOffsetsResponse response) {

@@ -1,5 +1,7 @@
 package io.barnabas.broker.streams;
 
+import java.util.Optional;
+
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.GroupSettings;
 import io.barnabas.broker.controlplane.Cluster;
@@ -9,7 +11,6 @@ import io.barnabas.broker.coordinator.group.streams.StreamsConfig;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.metadata.image.MetadataImage;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

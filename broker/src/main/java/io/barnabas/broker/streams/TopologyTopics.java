@@ -1,5 +1,14 @@
 package io.barnabas.broker.streams;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.channel.Forwarding;
 import io.barnabas.broker.request.RequestContext;
@@ -10,14 +19,6 @@ import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.storage.runtime.Clock;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Creates the repartition and changelog topics of streams groups, with the rights and the quota of the member whose
@@ -73,7 +74,9 @@ public final class TopologyTopics {
         if (!request.topics().isEmpty()) {
             send(client.causing(ApiKey.CREATE_TOPICS), request, pauseMs);
         }
-        return failed.isEmpty() ? Optional.empty() : Optional.of("Creation failed: " + some(failed, NAMED_FAILURES) + ".");
+        return failed.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Creation failed: " + some(failed, NAMED_FAILURES) + ".");
     }
 
     private void send(RequestContext context, CreateTopicsRequest request, long pauseMs) {

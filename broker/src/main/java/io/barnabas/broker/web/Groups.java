@@ -81,7 +81,8 @@ final class Groups {
     }
 
     /** The ids of the share groups, or of the other groups, for each coordinator that has any. */
-    private static Map<Integer, List<String>> ids(Map<Integer, List<ListedGroup>> byCoordinator, boolean ofShareGroups) {
+    private static Map<Integer, List<String>> ids(
+            Map<Integer, List<ListedGroup>> byCoordinator, boolean ofShareGroups) {
         Map<Integer, List<String>> ids = new TreeMap<>();
         byCoordinator.forEach((broker, groups) -> groups.stream()
                 .filter(group -> group.groupType().equals(GroupDescription.SHARE) == ofShareGroups)

@@ -167,7 +167,9 @@ class ClientMetricsTest {
                 .addResourceMetrics(entry("b", attribute("zone", "nord")).setSchemaUrl("schema"))
                 .addResourceMetrics(entry("c", attribute("zone", "süd")));
 
-        assertEquals(ErrorCode.NONE, push(subscribe(ID).subscriptionId(), data.build().toByteArray()));
+        assertEquals(
+                ErrorCode.NONE,
+                push(subscribe(ID).subscriptionId(), data.build().toByteArray()));
 
         var sent = MetricsData.parseFrom(exported.get(0)).getResourceMetricsList();
         assertEquals(2, sent.size());
@@ -180,7 +182,8 @@ class ClientMetricsTest {
                         "client_id", "app",
                         "client_software_name", "unknown",
                         "client_software_version", "unknown",
-                        "client_source_address", InetAddress.getLoopbackAddress().getHostAddress(),
+                        "client_source_address",
+                                InetAddress.getLoopbackAddress().getHostAddress(),
                         "client_source_port", "4711",
                         "principal", "User:ANONYMOUS",
                         "node_id", "1"),

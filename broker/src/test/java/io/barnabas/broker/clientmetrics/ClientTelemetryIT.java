@@ -161,7 +161,8 @@ class ClientTelemetryIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"s3cret", "file:///s3cret", "http://me:s3cret @h", "http://h:65536/s3cret", "http://?s3cret"})
+    @ValueSource(
+            strings = {"s3cret", "file:///s3cret", "http://me:s3cret @h", "http://h:65536/s3cret", "http://?s3cret"})
     void aWrongUrlIsRefusedWithoutBeingShown(String url) {
         var message = assertThrows(ConfigException.class, () -> TestBroker.config(Map.of(KEY, url)))
                 .getMessage();
@@ -172,7 +173,8 @@ class ClientTelemetryIT {
     @Test
     void theNameOfAContainerMayHaveAnUnderscore() {
         var url = OtlpUrl.of(TestBroker.config(Map.of(KEY, "https://me:pw@otel_1:4318/")));
-        assertEquals("https://otel_1:4318/v1/metrics", url.orElseThrow().target().toString());
+        assertEquals(
+                "https://otel_1:4318/v1/metrics", url.orElseThrow().target().toString());
     }
 
     private static AlterConfigOp set(String key, String value) {

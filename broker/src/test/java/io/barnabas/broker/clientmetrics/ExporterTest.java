@@ -138,7 +138,9 @@ class ExporterTest {
     }
 
     private long count(String name, String... labels) {
-        return telemetry.counter("barnabas_client_telemetry_" + name, "", labels).sum();
+        return telemetry
+                .counter("barnabas_client_telemetry_" + name, "", labels)
+                .sum();
     }
 
     private final class Scripted implements Endpoint {

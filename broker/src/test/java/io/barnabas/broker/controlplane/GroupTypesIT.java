@@ -92,7 +92,8 @@ class GroupTypesIT {
     @Test
     void shareAndStreamsGroupsAreRefusedUntilTheLastBrokerIsUpgraded() throws Exception {
         assertEquals(Set.of(true), Set.copyOf(refusals().values()), refusals().toString());
-        for (var message : List.of(shareHeartbeat().errorMessage(), streamsHeartbeat().errorMessage())) {
+        for (var message :
+                List.of(shareHeartbeat().errorMessage(), streamsHeartbeat().errorMessage())) {
             assertTrue(message.contains("broker 2 runs an earlier release"), message);
         }
         var ofConsumers = new ConsumerGroupHeartbeatRequest().groupId("g").memberId("m");
@@ -132,9 +133,15 @@ class GroupTypesIT {
         var errors = Map.of(
                 "ShareGroupHeartbeat", shareHeartbeat().errorCode(),
                 "ShareFetch", client.call(fetch, 2, ShareFetchResponse.class).errorCode(),
-                "ShareAcknowledge", client.call(acknowledge, 2, ShareAcknowledgeResponse.class).errorCode(),
-                "AlterShareGroupOffsets", client.call(alter, 0, AlterShareGroupOffsetsResponse.class).errorCode(),
-                "DeleteShareGroupOffsets", client.call(delete, 0, DeleteShareGroupOffsetsResponse.class).errorCode(),
+                "ShareAcknowledge",
+                        client.call(acknowledge, 2, ShareAcknowledgeResponse.class)
+                                .errorCode(),
+                "AlterShareGroupOffsets",
+                        client.call(alter, 0, AlterShareGroupOffsetsResponse.class)
+                                .errorCode(),
+                "DeleteShareGroupOffsets",
+                        client.call(delete, 0, DeleteShareGroupOffsetsResponse.class)
+                                .errorCode(),
                 "StreamsGroupHeartbeat", streamsHeartbeat().errorCode());
         var refused = new TreeMap<String, Boolean>();
         errors.forEach((api, error) -> refused.put(api, error == REFUSED));
@@ -142,12 +149,14 @@ class GroupTypesIT {
     }
 
     private ShareGroupHeartbeatResponse shareHeartbeat() throws IOException {
-        var request = new ShareGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(1);
+        var request =
+                new ShareGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(1);
         return client.call(request, 1, ShareGroupHeartbeatResponse.class);
     }
 
     private StreamsGroupHeartbeatResponse streamsHeartbeat() throws IOException {
-        var request = new StreamsGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(1);
+        var request =
+                new StreamsGroupHeartbeatRequest().groupId("g").memberId("m").memberEpoch(1);
         return client.call(request, 0, StreamsGroupHeartbeatResponse.class);
     }
 }

@@ -20,7 +20,8 @@ class InternalTopicTest {
         var broker = TestBroker.config(Map.of("log.retention.bytes", "1000"));
         var own = Map.of("cleanup.policy", "compact", "retention.ms", "5");
 
-        var log = TopicSettings.of(broker, InternalTopic.inEffect("__share_group_state", own)).log();
+        var log = TopicSettings.of(broker, InternalTopic.inEffect("__share_group_state", own))
+                .log();
 
         assertEquals(List.of(-1L, -1L), List.of(log.retentionBytes(), log.retentionMs()));
         assertFalse(log.compact());

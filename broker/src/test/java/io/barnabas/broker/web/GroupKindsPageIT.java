@@ -72,8 +72,10 @@ class GroupKindsPageIT {
 
     private static String fields(JsonNode object, String... names) {
         return String.join(
-                " ",
-                List.of(names).stream().map(name -> object.get(name).toString()).toList())
+                        " ",
+                        List.of(names).stream()
+                                .map(name -> object.get(name).toString())
+                                .toList())
                 .replace("\"", "");
     }
 

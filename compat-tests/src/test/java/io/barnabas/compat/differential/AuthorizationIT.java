@@ -201,7 +201,8 @@ class AuthorizationIT {
             assertEquals(
                     "Internal topics are missing: nothing; Unauthorized to CREATE on topics nothing.",
                     answer.status().get(0).statusDetail());
-            cluster.session(FEW, Listener.BROKER).quietly(join.duplicate().setMemberEpoch(-1).setTopology(null), 1);
+            cluster.session(FEW, Listener.BROKER)
+                    .quietly(join.duplicate().setMemberEpoch(-1).setTopology(null), 1);
         }
     }
 

@@ -35,10 +35,14 @@ final class DeadLetterScenarios {
         var reader = new ShareReader(session, "a", topicId, 2);
         reader.fetch(10);
         reader.acknowledge(0, 3, REJECT, ACCEPT, REJECT, RELEASE);
-        Session.await("the letters of rejected records", () -> read(session, letterTopic).size() == 2);
+        Session.await(
+                "the letters of rejected records",
+                () -> read(session, letterTopic).size() == 2);
         reader.fetch(10);
         reader.acknowledge(3, 3, RELEASE);
-        Session.await("the letter of an exhausted record", () -> read(session, letterTopic).size() == 3);
+        Session.await(
+                "the letter of an exhausted record",
+                () -> read(session, letterTopic).size() == 3);
         reader.findNothing();
         read(session, letterTopic).stream().sorted().forEach(session.transcript()::note);
     }
@@ -47,7 +51,8 @@ final class DeadLetterScenarios {
         var partition = new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20);
         var topic = new FetchRequestData.FetchTopic().setTopic(name).setPartitions(List.of(partition));
         FetchResponseData fetched = session.quietly(new FetchRequestData().setTopics(List.of(topic)), 12);
-        var records = (MemoryRecords) fetched.responses().get(0).partitions().get(0).records();
+        var records =
+                (MemoryRecords) fetched.responses().get(0).partitions().get(0).records();
         var lines = new ArrayList<String>();
         for (var record : records.records()) {
             var headers = Arrays.stream(record.headers())

@@ -1,6 +1,7 @@
 package io.barnabas.compat.differential;
 
 import java.util.List;
+
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;

@@ -1,11 +1,5 @@
 package io.barnabas.compat.differential;
 
-import static org.apache.kafka.common.acl.AclOperation.DELETE;
-import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
-import static org.apache.kafka.common.acl.AclOperation.READ;
-import static org.apache.kafka.common.resource.ResourceType.GROUP;
-import static org.apache.kafka.common.resource.ResourceType.TOPIC;
-
 import java.util.List;
 
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -13,6 +7,12 @@ import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.resource.ResourceType.GROUP;
+import static org.apache.kafka.common.resource.ResourceType.TOPIC;
 
 /** The part of {@link GuardedRequests} about the members and the offsets of share groups. */
 final class GuardedShareGroups {
@@ -33,15 +33,14 @@ final class GuardedShareGroups {
         String idle = group + ".idle";
         var sees = new Right(DESCRIBE, TOPIC, topic);
         var reads = new Right(READ, TOPIC, topic);
-        var describe = new ShareGroupDescribeRequestData()
-                .setGroupIds(List.of(busy))
-                .setIncludeAuthorizedOperations(true);
+        var describe =
+                new ShareGroupDescribeRequestData().setGroupIds(List.of(busy)).setIncludeAuthorizedOperations(true);
         var alter = new AlterShareGroupOffsetsRequestData().setGroupId(idle);
         alter.topics()
                 .add(new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
                         .setTopicName(topic)
-                        .setPartitions(
-                                List.of(new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition())));
+                        .setPartitions(List.of(
+                                new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition())));
         var delete = new DeleteShareGroupOffsetsRequestData()
                 .setGroupId(idle)
                 .setTopics(List.of(new DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic()

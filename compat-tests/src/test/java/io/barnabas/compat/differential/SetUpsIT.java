@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SetUpsIT {
     /** Scenarios that wait for members of the consumer group protocol, which the levels of 3.9 do not have. */
-    private static final Pattern WITH_CONSUMER_PROTOCOL =
-            Pattern.compile("(consumer|share-letters|sharefetch|sharegroup|streams|migration|mixed|policy)-.*|setting-one-assignor");
+    private static final Pattern WITH_CONSUMER_PROTOCOL = Pattern.compile(
+            "(consumer|share-letters|sharefetch|sharegroup|streams|migration|mixed|policy)-.*|setting-one-assignor");
 
     /**
      * The scenarios about transactions that need no EndTxn v5. Clients send that only with transaction version 2, and

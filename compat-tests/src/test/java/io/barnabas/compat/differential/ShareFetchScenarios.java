@@ -1,10 +1,9 @@
 package io.barnabas.compat.differential;
 
-import static io.barnabas.compat.differential.ShareReader.PATIENT_MS;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -15,6 +14,8 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+
+import static io.barnabas.compat.differential.ShareReader.PATIENT_MS;
 
 /** ShareFetch and ShareAcknowledge: sessions, locks, delivery counts and errors. */
 final class ShareFetchScenarios {
@@ -142,9 +143,8 @@ final class ShareFetchScenarios {
         first.acknowledge(0, 2, ACCEPT, RELEASE, ACCEPT);
         second.call(second.request(2, PATIENT_MS).setShareAcquireMode(RECORD_LIMIT));
         first.call(first.request(1, PATIENT_MS).setShareAcquireMode(RECORD_LIMIT));
-        first.call(first.request(15, PATIENT_MS)
-                .setShareAcquireMode(RECORD_LIMIT)
-                .setBatchSize(5));
+        first.call(
+                first.request(15, PATIENT_MS).setShareAcquireMode(RECORD_LIMIT).setBatchSize(5));
     }
 
     private static void failingRecords(Session session) {

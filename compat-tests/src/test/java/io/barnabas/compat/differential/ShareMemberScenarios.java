@@ -1,5 +1,14 @@
 package io.barnabas.compat.differential;
 
+import java.util.List;
+
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+
 import static io.barnabas.compat.differential.ShareMemberSteps.alter;
 import static io.barnabas.compat.differential.ShareMemberSteps.awaitOffsets;
 import static io.barnabas.compat.differential.ShareMemberSteps.delete;
@@ -12,15 +21,6 @@ import static io.barnabas.compat.differential.ShareMemberSteps.offsetsOf;
 import static io.barnabas.compat.differential.ShareMemberSteps.ready;
 import static io.barnabas.compat.differential.ShareMemberSteps.stay;
 import static io.barnabas.compat.differential.ShareMemberSteps.untilAssigned;
-
-import java.util.List;
-
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.CreatePartitionsRequestData;
-import org.apache.kafka.common.message.DeleteTopicsRequestData;
-import org.apache.kafka.common.message.DescribeGroupsRequestData;
-import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.SyncGroupRequestData;
 
 /** The members of share groups (KIP-932), and what administrators do with these groups. */
 final class ShareMemberScenarios {
@@ -183,7 +183,11 @@ final class ShareMemberScenarios {
         session.awaitLeaders(session.name("t"), 2);
         untilAssigned(session, "a", 2);
         offsets(session, 1, null);
-        session.quietly(new DeleteTopicsRequestData().setTopicNames(List.of(session.name("t"))).setTimeoutMs(30_000), 5);
+        session.quietly(
+                new DeleteTopicsRequestData()
+                        .setTopicNames(List.of(session.name("t")))
+                        .setTimeoutMs(30_000),
+                5);
         untilAssigned(session, "a", 0);
         offsets(session, 1, null);
     }

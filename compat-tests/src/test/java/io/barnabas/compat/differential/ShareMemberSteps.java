@@ -49,9 +49,8 @@ final class ShareMemberSteps {
     static void hear(Session session, ShareGroupHeartbeatRequestData request) {
         ShareGroupHeartbeatResponseData response = session.quietly(request, 1);
         if (response.assignment() != null) {
-            response.assignment()
-                    .topicPartitions()
-                    .forEach(topic -> topic.partitions().sort(null));
+            response.assignment().topicPartitions().forEach(topic -> topic.partitions()
+                    .sort(null));
         }
         session.transcript().add("ShareGroupHeartbeat", response.setErrorMessage(null), (short) 1);
     }
@@ -73,7 +72,8 @@ final class ShareMemberSteps {
     /** Which member has which partition is a matter of the assignor's hash tables, so only the counts are kept. */
     static void describe(Session session, String group) {
         ShareGroupDescribeResponseData response = session.quietly(
-                new ShareGroupDescribeRequestData().setGroupIds(List.of(group)).setIncludeAuthorizedOperations(true), 1);
+                new ShareGroupDescribeRequestData().setGroupIds(List.of(group)).setIncludeAuthorizedOperations(true),
+                1);
         response.groups().stream()
                 .flatMap(described -> described.members().stream())
                 .flatMap(member -> member.assignment().topicPartitions().stream())
@@ -137,6 +137,7 @@ final class ShareMemberSteps {
     static void deleteGroups(Session session, String... groups) {
         var names = Stream.of(groups).map(session::name).toList();
         DeleteGroupsResponseData response = session.quietly(new DeleteGroupsRequestData().setGroupsNames(names), 2);
-        names.forEach(name -> session.transcript().note(response.results().find(name).toString()));
+        names.forEach(
+                name -> session.transcript().note(response.results().find(name).toString()));
     }
 }

@@ -3,6 +3,7 @@ package io.barnabas.compat.differential;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -87,8 +88,7 @@ final class ShareReader {
         var response = (ShareFetchResponseData) connection.exchange(request, version);
         var batches = new ArrayList<String>();
         // Kafka orders them by a hash table of random ids.
-        response.responses()
-                .sort(Comparator.comparing(topic -> !topic.topicId().equals(topicId)));
+        response.responses().sort(Comparator.comparing(topic -> !topic.topicId().equals(topicId)));
         for (var topic : response.responses()) {
             topic.partitions().sort(Comparator.comparing(ShareFetchResponseData.PartitionData::partitionIndex));
             for (var partition : topic.partitions()) {

@@ -142,7 +142,10 @@ final class ShareStateScenarios {
         var key = ready(session);
         session.call(key.initialize(1, 0), 0);
         session.quietly(
-                new DeleteTopicsRequestData().setTopicNames(List.of(session.name("t"))).setTimeoutMs(30_000), 5);
+                new DeleteTopicsRequestData()
+                        .setTopicNames(List.of(session.name("t")))
+                        .setTimeoutMs(30_000),
+                5);
         Session.await("a tombstone", () -> records(session, key).size() == 2);
         records(session, key).forEach(session.transcript()::note);
         show(session, key, 0);
@@ -169,7 +172,8 @@ final class ShareStateScenarios {
         Session.await("a loaded coordinator", () -> {
             ReadShareGroupStateSummaryResponseData summary = session.quietly(key.summarize(), 1);
             return summary.results().stream()
-                    .noneMatch(topic -> notYet.contains(topic.partitions().get(0).errorCode()));
+                    .noneMatch(
+                            topic -> notYet.contains(topic.partitions().get(0).errorCode()));
         });
     }
 
@@ -180,7 +184,8 @@ final class ShareStateScenarios {
                 .setPartitionMaxBytes(10 << 20);
         var topic = new FetchRequestData.FetchTopic().setTopic(STATE_TOPIC).setPartitions(List.of(partition));
         FetchResponseData fetched = session.quietly(new FetchRequestData().setTopics(List.of(topic)), 12);
-        var records = (MemoryRecords) fetched.responses().get(0).partitions().get(0).records();
+        var records =
+                (MemoryRecords) fetched.responses().get(0).partitions().get(0).records();
         var serde = new ShareCoordinatorRecordSerde();
         var id = key.topicId().toString();
         var lines = new ArrayList<String>();

@@ -1,5 +1,19 @@
 package io.barnabas.compat.differential;
 
+import java.util.List;
+
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Endpoint;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+
 import static io.barnabas.compat.differential.ConsumerGroupSteps.commit;
 import static io.barnabas.compat.differential.ConsumerGroupSteps.deleteOffsets;
 import static io.barnabas.compat.differential.ConsumerGroupSteps.fetch;
@@ -17,19 +31,6 @@ import static io.barnabas.compat.differential.StreamsSteps.reading;
 import static io.barnabas.compat.differential.StreamsSteps.ready;
 import static io.barnabas.compat.differential.StreamsSteps.stay;
 import static io.barnabas.compat.differential.StreamsSteps.tasks;
-
-import java.util.List;
-import org.apache.kafka.common.message.DeleteGroupsRequestData;
-import org.apache.kafka.common.message.DescribeGroupsRequestData;
-import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.LeaveGroupRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Endpoint;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
-import org.apache.kafka.common.message.SyncGroupRequestData;
 
 /** Members of streams groups (KIP-1071), their offsets and their administration. */
 final class StreamsGroupScenarios {
@@ -59,11 +60,15 @@ final class StreamsGroupScenarios {
     private static void firstMember(Session session, int version) {
         ready(session, 3);
         hear(session, join(session, "a").setRackId("r"), version);
-        var offsets = List.of(new TaskOffset().setSubtopologyId("0").setPartition(1).setOffset(7));
+        var offsets =
+                List.of(new TaskOffset().setSubtopologyId("0").setPartition(1).setOffset(7));
         hear(session, owning(session, "a", 2, 0, 1, 2).setTaskOffsets(offsets), version);
         hear(session, stay(session, "a", 2).setTaskEndOffsets(offsets), version);
         var groups = List.of(session.name("g"), session.name("none"), "");
-        describe(session, new StreamsGroupDescribeRequestData().setGroupIds(groups).setIncludeAuthorizedOperations(true), version);
+        describe(
+                session,
+                new StreamsGroupDescribeRequestData().setGroupIds(groups).setIncludeAuthorizedOperations(true),
+                version);
         hear(session, stay(session, "a", -1), version);
         describe(session);
         log(session, "g");
@@ -168,9 +173,15 @@ final class StreamsGroupScenarios {
         ready(session, 2);
         topic(session, "u", 1);
         var both = reading(session, "0", "t", "u");
-        hear(session, join(session, "a", both).setUserEndpoint(new Endpoint().setHost("ha").setPort(1)));
+        hear(
+                session,
+                join(session, "a", both)
+                        .setUserEndpoint(new Endpoint().setHost("ha").setPort(1)));
         hear(session, stay(session, "a", 2));
-        hear(session, join(session, "b", both).setUserEndpoint(new Endpoint().setHost("hb").setPort(2)));
+        hear(
+                session,
+                join(session, "b", both)
+                        .setUserEndpoint(new Endpoint().setHost("hb").setPort(2)));
         hear(session, stay(session, "a", 2));
         hear(session, owning(session, "a", 2, 0).setEndpointInformationEpoch(2));
         hear(session, stay(session, "b", 3).setEndpointInformationEpoch(2));
@@ -205,7 +216,11 @@ final class StreamsGroupScenarios {
         hear(session, stay(session, "a", 2), 0);
         describe(session);
         log(session, "g");
-        hear(session, stay(session, "a", 2).setClientTags(List.of(zone, new KeyValue().setKey("row").setValue("1"))));
+        hear(
+                session,
+                stay(session, "a", 2)
+                        .setClientTags(
+                                List.of(zone, new KeyValue().setKey("row").setValue("1"))));
     }
 
     /** Leaves member "a" in epoch 3 with the tasks 0 and 1, which it has had since epoch 2. */
@@ -243,7 +258,8 @@ final class StreamsGroupScenarios {
         for (int version : new int[] {5, 6}) {
             for (var member : List.of("a", "b", "c", "")) {
                 for (int epoch : new int[] {-1, 1, 2, 3, 4}) {
-                    var request = TransactionalCommitScenarios.offsets(session, "g", producer.producerId, producer.epoch, epoch + 10)
+                    var request = TransactionalCommitScenarios.offsets(
+                                    session, "g", producer.producerId, producer.epoch, epoch + 10)
                             .setMemberId(member)
                             .setGenerationIdOrMemberEpoch(epoch);
                     producer.call(request, version, TransactionalCommitScenarios::error);
@@ -304,7 +320,8 @@ final class StreamsGroupScenarios {
         StreamsGroupHeartbeatResponseData joined = session.quietly(join(session, "a"), 1);
         StreamsGroupDescribeResponseData described =
                 session.quietly(new StreamsGroupDescribeRequestData().setGroupIds(List.of(session.name("g"))), 1);
-        session.transcript().note(joined.errorCode() + " " + described.groups().get(0).errorCode());
+        session.transcript()
+                .note(joined.errorCode() + " " + described.groups().get(0).errorCode());
     }
 
     private static void full(Session session) {

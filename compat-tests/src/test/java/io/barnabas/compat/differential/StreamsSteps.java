@@ -3,6 +3,7 @@ package io.barnabas.compat.differential;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;

@@ -1,18 +1,9 @@
 package io.barnabas.compat.differential;
 
-import static io.barnabas.compat.differential.ConsumerGroupSteps.log;
-import static io.barnabas.compat.differential.ConsumerGroupSteps.topic;
-import static io.barnabas.compat.differential.StreamsSteps.describe;
-import static io.barnabas.compat.differential.StreamsSteps.hear;
-import static io.barnabas.compat.differential.StreamsSteps.internal;
-import static io.barnabas.compat.differential.StreamsSteps.join;
-import static io.barnabas.compat.differential.StreamsSteps.reading;
-import static io.barnabas.compat.differential.StreamsSteps.ready;
-import static io.barnabas.compat.differential.StreamsSteps.stay;
-
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -27,6 +18,16 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
+
+import static io.barnabas.compat.differential.ConsumerGroupSteps.log;
+import static io.barnabas.compat.differential.ConsumerGroupSteps.topic;
+import static io.barnabas.compat.differential.StreamsSteps.describe;
+import static io.barnabas.compat.differential.StreamsSteps.hear;
+import static io.barnabas.compat.differential.StreamsSteps.internal;
+import static io.barnabas.compat.differential.StreamsSteps.join;
+import static io.barnabas.compat.differential.StreamsSteps.reading;
+import static io.barnabas.compat.differential.StreamsSteps.ready;
+import static io.barnabas.compat.differential.StreamsSteps.stay;
 
 /** Topologies of streams groups: their checks, their internal topics and their descriptions. */
 final class StreamsTopologyScenarios {
@@ -43,7 +44,8 @@ final class StreamsTopologyScenarios {
                 new Scenario("streams-topology-creation-fails", StreamsTopologyScenarios::creationFails),
                 new Scenario("streams-topology-partition-counts", StreamsTopologyScenarios::wrongPartitionCounts),
                 new Scenario("streams-description-off", StreamsTopologyScenarios::descriptionOff),
-                new Scenario("streams-description", GroupSettingScenarios.STRICT, StreamsTopologyScenarios::description));
+                new Scenario(
+                        "streams-description", GroupSettingScenarios.STRICT, StreamsTopologyScenarios::description));
     }
 
     private static void invalid(Session session) {
@@ -53,7 +55,9 @@ final class StreamsTopologyScenarios {
                 reading(session, "0", "a b"),
                 reading(session, "0", "t").setRepartitionSinkTopics(List.of("")),
                 reading(session, "0", "t").setSourceTopicRegex(List.of("t.*")),
-                reading(session, "0", "t").setStateChangelogTopics(List.of(internal(session, "log").setPartitions(2))),
+                reading(session, "0", "t")
+                        .setStateChangelogTopics(
+                                List.of(internal(session, "log").setPartitions(2))),
                 reading(session, "0"),
                 reading(session, "0", "t").setRepartitionSourceTopics(List.of(internal(session, "r"))),
                 reading(session, "0")
@@ -85,7 +89,10 @@ final class StreamsTopologyScenarios {
     private static void missingSources(Session session) {
         ready(session, 1);
         var many = join(session, "a", reading(session, "0", "v", "w", "x", "y", "z"));
-        session.transcript().note("" + session.<StreamsGroupHeartbeatResponseData>quietly(elsewhere(session, many), 1).status());
+        session.transcript()
+                .note(""
+                        + session.<StreamsGroupHeartbeatResponseData>quietly(elsewhere(session, many), 1)
+                                .status());
         var response = hear(session, join(session, "a", reading(session, "0", "t", "u")));
         session.transcript().note("the client waits for twice " + response.heartbeatIntervalMs());
         describe(session);
@@ -107,18 +114,24 @@ final class StreamsTopologyScenarios {
         ready(session, 3);
         topic(session, "u", 2);
         var compact = List.of(new KeyValue().setKey("cleanup.policy").setValue("compact"));
-        hear(session, join(
+        hear(
                 session,
-                "a",
-                reading(session, "0", "t").setRepartitionSinkTopics(List.of(session.name("r"), session.name("s"))),
-                reading(session, "1", "u")
-                        .setRepartitionSourceTopics(List.of(internal(session, "r")))
-                        .setCopartitionGroups(List.of(joined(List.of((short) 0), List.of((short) 0))))
-                        .setStateChangelogTopics(List.of(internal(session, "log").setTopicConfigs(compact))),
-                reading(session, "2")
-                        .setRepartitionSourceTopics(List.of(
-                                internal(session, "s"),
-                                internal(session, "fixed").setPartitions(4).setReplicationFactor((short) 1)))));
+                join(
+                        session,
+                        "a",
+                        reading(session, "0", "t")
+                                .setRepartitionSinkTopics(List.of(session.name("r"), session.name("s"))),
+                        reading(session, "1", "u")
+                                .setRepartitionSourceTopics(List.of(internal(session, "r")))
+                                .setCopartitionGroups(List.of(joined(List.of((short) 0), List.of((short) 0))))
+                                .setStateChangelogTopics(
+                                        List.of(internal(session, "log").setTopicConfigs(compact))),
+                        reading(session, "2")
+                                .setRepartitionSourceTopics(List.of(
+                                        internal(session, "s"),
+                                        internal(session, "fixed")
+                                                .setPartitions(4)
+                                                .setReplicationFactor((short) 1)))));
         Map.of("r", 2, "s", 3, "log", 2, "fixed", 4)
                 .forEach((name, partitions) -> session.awaitLeaders(session.name(name), partitions));
         topic(session, "later", 1);
@@ -158,7 +171,8 @@ final class StreamsTopologyScenarios {
                         .setRepartitionSourceTopics(List.of(five))
                         .setCopartitionGroups(List.of(joined(first, first))),
                 reading(session, "0")
-                        .setRepartitionSourceTopics(List.of(five, internal(session, "six").setPartitions(6)))
+                        .setRepartitionSourceTopics(
+                                List.of(five, internal(session, "six").setPartitions(6)))
                         .setCopartitionGroups(List.of(joined(List.of(), both))))) {
             session.transcript().note("topology " + groups++);
             hear(session, join(session, "a", subtopology));
@@ -199,7 +213,8 @@ final class StreamsTopologyScenarios {
     }
 
     /** Each node has all fields, also those that its type does not use. */
-    private static StreamsGroupTopologyDescriptionUpdateRequestData update(Session session, String memberId, int lastType) {
+    private static StreamsGroupTopologyDescriptionUpdateRequestData update(
+            Session session, String memberId, int lastType) {
         IntFunction<TopologyDescriptionNode> node = type -> new TopologyDescriptionNode()
                 .setName("node-" + type)
                 .setNodeType((byte) type)

@@ -38,11 +38,16 @@ final class TelemetryScenarios {
     /** Each broker ignores the key that turns on the telemetry of the other. */
     static List<Scenario> all(String endpoint) {
         var settings = Map.of(
-                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "allow.everyone.if.no.acl.found", "true",
-                "metric.reporters", ReadingReporter.class.getName(),
-                "telemetry.otlp.endpoint", endpoint,
-                "telemetry.max.bytes", Integer.toString(MAX_BYTES));
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found",
+                "true",
+                "metric.reporters",
+                ReadingReporter.class.getName(),
+                "telemetry.otlp.endpoint",
+                endpoint,
+                "telemetry.max.bytes",
+                Integer.toString(MAX_BYTES));
         return List.of(
                 new Scenario("telemetry-advertised", settings, ClientScenarios::apiRanges),
                 new Scenario("telemetry-ids", settings, TelemetryScenarios::ids),
@@ -74,7 +79,8 @@ final class TelemetryScenarios {
         // A client is forgotten with its connection, and needs no new subscription on the next one.
         session.connection().close();
         session.reconnect();
-        Session.await("the broker has forgotten the client", () -> ask(session, id).errorCode() == 0);
+        Session.await(
+                "the broker has forgotten the client", () -> ask(session, id).errorCode() == 0);
         session.call(push, 0);
 
         var wrongId = newClient(session);
@@ -125,7 +131,8 @@ final class TelemetryScenarios {
     }
 
     private static void subscriptions(Session session) {
-        session.quietly(new ApiVersionsRequestData().setClientSoftwareName("app").setClientSoftwareVersion("1.2"), 3);
+        session.quietly(
+                new ApiVersionsRequestData().setClientSoftwareName("app").setClientSoftwareVersion("1.2"), 3);
         var early = newClient(session);
         var app = "client_software_name=app";
         // Subscriptions that select nobody come first: nothing shows when they have arrived.

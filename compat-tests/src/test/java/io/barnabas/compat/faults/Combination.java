@@ -63,9 +63,7 @@ record Combination(Fault fault, Target target) {
         workloads.put(
                 "transactional", new TransactionalWorkload(entrance, name + "-transactional", transactionalId, group));
         var sharers = new ShareReaders(
-                nodes,
-                shared,
-                nodes.nameCoordinatedBy(roles.coordinators(), "__consumer_offsets", name + "-sharers"));
+                nodes, shared, nodes.nameCoordinatedBy(roles.coordinators(), "__consumer_offsets", name + "-sharers"));
         var readers = new ArrayList<Reader>();
         for (var workload : workloads.values()) {
             nodes.create(workload.topic, Workload.PARTITIONS, replicas);
@@ -81,7 +79,8 @@ record Combination(Fault fault, Target target) {
             strike(new Scene(nodes, target, victims, workloads), sharers);
             var verdicts = judge(nodes, workloads, readers);
             verdicts.put("share group", sharers.judge());
-            nodes.delete(workloads.values().stream().map(workload -> workload.topic).toList());
+            nodes.delete(
+                    workloads.values().stream().map(workload -> workload.topic).toList());
             return verdicts;
         } finally {
             sharers.stop();

@@ -123,8 +123,7 @@ public final class FaultMatrix {
                 ROW,
                 combination.fault(),
                 combination.target(),
-                String.format(CELLS, cells.toArray()) + " "
-                        + seconds(Duration.ofNanos(System.nanoTime() - began)));
+                String.format(CELLS, cells.toArray()) + " " + seconds(Duration.ofNanos(System.nanoTime() - began)));
         verdicts.forEach(FaultMatrix::explain);
         return verdicts.values().stream().allMatch(Combination.Verdict::isGood);
     }

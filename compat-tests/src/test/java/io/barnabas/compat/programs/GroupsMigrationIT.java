@@ -115,7 +115,8 @@ class GroupsMigrationIT {
                 var described = session.admin().describeStreamsGroups(List.of(group));
                 // Both products derive the numbers of partitions again at the next heartbeat.
                 session.attempt("topology", () -> described.all().get().get(group).subtopologies().stream()
-                        .map(part -> part.sourceTopics() + " " + part.stateChangelogTopics().keySet())
+                        .map(part -> part.sourceTopics() + " "
+                                + part.stateChangelogTopics().keySet())
                         .toList());
             }
             return session.steps();

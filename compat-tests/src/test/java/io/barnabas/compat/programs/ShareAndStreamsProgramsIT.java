@@ -139,7 +139,10 @@ class ShareAndStreamsProgramsIT {
                 }
                 run(session, STREAMS_GROUPS, "--describe --all-groups");
                 run(session, STREAMS_GROUPS, "--describe --group counter --topology");
-                run(session, STREAMS_GROUPS, "--reset-offsets --group counter --all-input-topics --to-latest --execute");
+                run(
+                        session,
+                        STREAMS_GROUPS,
+                        "--reset-offsets --group counter --all-input-topics --to-latest --execute");
                 run(session, STREAMS_GROUPS, "--delete-offsets --group counter --input-topic clicks");
                 run(session, STREAMS_GROUPS, "--delete --group counter");
                 run(session, SHARE_GROUPS, "--describe --group counter");
@@ -151,7 +154,10 @@ class ShareAndStreamsProgramsIT {
                     "--all-input-topics --to-offset 9 --execute --export")) {
                 run(session, STREAMS_GROUPS, "--reset-offsets --group counter " + how);
                 // --describe shows no offsets of a group without members.
-                run(session, STREAMS_GROUPS, "--reset-offsets --group counter --all-input-topics --to-current --dry-run");
+                run(
+                        session,
+                        STREAMS_GROUPS,
+                        "--reset-offsets --group counter --all-input-topics --to-current --dry-run");
             }
             run(session, STREAMS_GROUPS, "--delete-offsets --group counter --all-input-topics");
             run(session, STREAMS_GROUPS, "--describe --group none");

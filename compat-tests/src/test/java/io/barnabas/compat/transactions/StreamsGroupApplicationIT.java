@@ -1,12 +1,5 @@
 package io.barnabas.compat.transactions;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.barnabas.compat.cluster.ChildBroker;
-import io.barnabas.compat.cluster.Product;
-import io.barnabas.compat.programs.InThisJvm;
-import io.barnabas.compat.programs.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +7,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Stream;
+
+import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.Product;
+import io.barnabas.compat.programs.InThisJvm;
+import io.barnabas.compat.programs.Waiting;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeStreamsGroupsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -34,6 +32,9 @@ import org.apache.kafka.streams.state.Stores;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Two instances of a Kafka Streams application with {@code group.protocol=streams} count words exactly once, with standby
@@ -68,7 +69,9 @@ class StreamsGroupApplicationIT {
                         new StringSerializer(),
                         new StringSerializer());
                 var first = instance(broker, "first")) {
-            admin.createTopics(List.of(new NewTopic("lines", PARTITIONS, (short) 1))).all().get();
+            admin.createTopics(List.of(new NewTopic("lines", PARTITIONS, (short) 1)))
+                    .all()
+                    .get();
             write(producer);
             first.start();
             awaitCounts(2, first);
@@ -77,7 +80,8 @@ class StreamsGroupApplicationIT {
                 second.start();
                 Waiting.until("each instance knows where both run", PATIENCE, () -> Stream.of(first, second)
                         .allMatch(StreamsGroupApplicationIT::seesActiveAndStandbyOnBoth));
-                Waiting.until("the group is stable", PATIENCE, () -> describe(admin).groupState() == GroupState.STABLE);
+                Waiting.until(
+                        "the group is stable", PATIENCE, () -> describe(admin).groupState() == GroupState.STABLE);
                 for (var member : describe(admin).members()) {
                     assertEquals(2, member.assignment().activeTasks().size(), "a task of each subtopology");
                     assertEquals(1, member.assignment().standbyTasks().size());
@@ -90,7 +94,8 @@ class StreamsGroupApplicationIT {
 
             var group = describe(admin);
             assertEquals(1, group.members().size());
-            assertEquals(2, group.topologyDescription().orElseThrow().subtopologies().size());
+            assertEquals(
+                    2, group.topologyDescription().orElseThrow().subtopologies().size());
             var topics = admin.listTopics().names().get();
             assertTrue(topics.containsAll(List.of("words-counts-changelog", "words-counts-repartition")), "" + topics);
         }
@@ -118,7 +123,8 @@ class StreamsGroupApplicationIT {
     /** Writes each word once to each partition. */
     private static void write(KafkaProducer<String, String> producer) throws Exception {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            producer.send(new ProducerRecord<>("lines", partition, null, String.join(" ", WORDS))).get();
+            producer.send(new ProducerRecord<>("lines", partition, null, String.join(" ", WORDS)))
+                    .get();
         }
     }
 
@@ -126,8 +132,8 @@ class StreamsGroupApplicationIT {
         var all = instance.metadataForAllStreamsClients();
         return all.size() == 2
                 && all.stream()
-                        .allMatch(one ->
-                                one.topicPartitions().size() == 2 && one.standbyTopicPartitions().size() == 1);
+                        .allMatch(one -> one.topicPartitions().size() == 2
+                                && one.standbyTopicPartitions().size() == 1);
     }
 
     private static void awaitCounts(long expected, KafkaStreams... instances) throws InterruptedException {

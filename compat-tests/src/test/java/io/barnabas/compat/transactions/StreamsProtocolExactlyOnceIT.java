@@ -94,9 +94,11 @@ class StreamsProtocolExactlyOnceIT {
             return group.groupState() == GroupState.STABLE
                     && members.size() == instances
                     && members.stream()
-                            .noneMatch(member -> member.assignment().activeTasks().isEmpty())
+                            .noneMatch(
+                                    member -> member.assignment().activeTasks().isEmpty())
                     && members.stream()
-                            .anyMatch(member -> !member.assignment().standbyTasks().isEmpty());
+                            .anyMatch(member ->
+                                    !member.assignment().standbyTasks().isEmpty());
         });
         long before = committed(admin);
         await("the group commits offsets", streams, () -> committed(admin) > before);

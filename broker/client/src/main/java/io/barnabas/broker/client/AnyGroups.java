@@ -82,7 +82,8 @@ public final class AnyGroups {
 
     private static GroupDescription.Member shareMember(ShareGroupDescribeResponse.Member member) {
         var assignment = member.assignment().topicPartitions().stream()
-                .flatMap(topic -> topic.partitions().stream().map(index -> new TopicPartition(topic.topicName(), index)))
+                .flatMap(
+                        topic -> topic.partitions().stream().map(index -> new TopicPartition(topic.topicName(), index)))
                 .toList();
         return new GroupDescription.Member(
                 member.memberId(),

@@ -102,8 +102,8 @@ public final class AutoTopics {
 
     private static CreatableTopic configured(String name, Map<String, String> configs) {
         var topic = new CreatableTopic().name(name);
-        new TreeMap<>(configs)
-                .forEach((key, value) -> topic.configs().add(new CreatableTopicConfig().name(key).value(value)));
+        new TreeMap<>(configs).forEach((key, value) -> topic.configs()
+                .add(new CreatableTopicConfig().name(key).value(value)));
         return topic;
     }
 

@@ -200,7 +200,8 @@ public final class GroupShard implements Shard {
             }
             int before = builder.records().size();
             handle(due.task(), builder);
-            for (var record : builder.records().subList(before, builder.records().size())) {
+            for (var record :
+                    builder.records().subList(before, builder.records().size())) {
                 sizeBytes += record.sizeBytes();
             }
         }

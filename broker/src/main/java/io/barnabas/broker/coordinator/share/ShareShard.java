@@ -112,7 +112,8 @@ public final class ShareShard implements Shard {
                     + " raise the heap of the brokers.");
         }
         entry = entryOf(call.key());
-        entry.set(new StoredState(call.stateEpoch(), 0, call.startOffset(), call.startOffset() == -1 ? -1 : 0, List.of()));
+        entry.set(new StoredState(
+                call.stateEpoch(), 0, call.startOffset(), call.startOffset() == -1 ? -1 : 0, List.of()));
         snapshot(call.key(), entry, out);
         pruneLater(out.steadyMs());
         return StateAnswer.DONE;
@@ -157,7 +158,11 @@ public final class ShareShard implements Shard {
         var old = entry.state;
         if (old.leaderEpoch() != call.leaderEpoch()) {
             entry.set(new StoredState(
-                    old.stateEpoch(), call.leaderEpoch(), old.startOffset(), old.deliveryCompleteCount(), old.batches()));
+                    old.stateEpoch(),
+                    call.leaderEpoch(),
+                    old.startOffset(),
+                    old.deliveryCompleteCount(),
+                    old.batches()));
             store(call.key(), entry, List.of(), false, out);
         }
         return StateAnswer.of(entry.state);

@@ -62,7 +62,10 @@ public final class ShareStateRecords {
                             .deliveryCount(batch.deliveryCount()));
         }
         return CoordinatorRecord.of(
-                new ShareUpdateKey().groupId(key.groupId()).topicId(key.topicId()).partition(key.partition()),
+                new ShareUpdateKey()
+                        .groupId(key.groupId())
+                        .topicId(key.topicId())
+                        .partition(key.partition()),
                 value,
                 VERSION);
     }
@@ -72,7 +75,10 @@ public final class ShareStateRecords {
     }
 
     private static ShareSnapshotKey snapshotKey(ShareKey key) {
-        return new ShareSnapshotKey().groupId(key.groupId()).topicId(key.topicId()).partition(key.partition());
+        return new ShareSnapshotKey()
+                .groupId(key.groupId())
+                .topicId(key.topicId())
+                .partition(key.partition());
     }
 
     static StoredState state(ShareSnapshotValue value) {

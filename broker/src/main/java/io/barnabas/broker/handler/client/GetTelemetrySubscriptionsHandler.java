@@ -34,12 +34,14 @@ public final class GetTelemetrySubscriptionsHandler implements Handler<GetTeleme
     }
 
     @Override
-    public CompletionStage<GetTelemetrySubscriptionsResponse> handle(RequestContext context, GetTelemetrySubscriptionsRequest request) {
+    public CompletionStage<GetTelemetrySubscriptionsResponse> handle(
+            RequestContext context, GetTelemetrySubscriptionsRequest request) {
         return CompletableFuture.completedFuture(metrics.subscribe(context, request.clientInstanceId()));
     }
 
     @Override
-    public GetTelemetrySubscriptionsResponse failure(RequestContext context, GetTelemetrySubscriptionsRequest request, ErrorCode error) {
+    public GetTelemetrySubscriptionsResponse failure(
+            RequestContext context, GetTelemetrySubscriptionsRequest request, ErrorCode error) {
         return new GetTelemetrySubscriptionsResponse().errorCode(error.code());
     }
 }

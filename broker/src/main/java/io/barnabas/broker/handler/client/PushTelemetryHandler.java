@@ -35,7 +35,8 @@ public final class PushTelemetryHandler implements Handler<PushTelemetryRequest>
 
     @Override
     public CompletionStage<PushTelemetryResponse> handle(RequestContext context, PushTelemetryRequest request) {
-        return CompletableFuture.completedFuture(new PushTelemetryResponse().errorCode(metrics.push(context, request).code()));
+        return CompletableFuture.completedFuture(new PushTelemetryResponse()
+                .errorCode(metrics.push(context, request).code()));
     }
 
     @Override

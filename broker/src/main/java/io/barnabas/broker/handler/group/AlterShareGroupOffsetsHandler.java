@@ -47,13 +47,17 @@ final class AlterShareGroupOffsetsHandler implements Handler<AlterShareGroupOffs
 
     @Override
     public Declaration declaration() {
-        var access = Access.to(Operation.READ, ResourceType.GROUP, (AlterShareGroupOffsetsRequest request) -> request.groupId())
+        var access = Access.to(
+                        Operation.READ,
+                        ResourceType.GROUP,
+                        (AlterShareGroupOffsetsRequest request) -> request.groupId())
                 .and(Access.PER_RESOURCE);
         return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
-    public CompletionStage<AlterShareGroupOffsetsResponse> handle(RequestContext context, AlterShareGroupOffsetsRequest request) {
+    public CompletionStage<AlterShareGroupOffsetsResponse> handle(
+            RequestContext context, AlterShareGroupOffsetsRequest request) {
         var off = whyOff.get();
         if (off.isPresent()) {
             return CompletableFuture.completedFuture(
@@ -76,7 +80,8 @@ final class AlterShareGroupOffsetsHandler implements Handler<AlterShareGroupOffs
         return coordinator
                 .askToWrite(
                         request.groupId(),
-                        (shard, now, pending) -> shard.protocol(ShareProtocol.class).alterOffsets(now, allowed, pending),
+                        (shard, now, pending) ->
+                                shard.protocol(ShareProtocol.class).alterOffsets(now, allowed, pending),
                         error -> failure(context, request, error))
                 .thenApply(response -> {
                     if (response.errorCode() == ErrorCode.NONE.code()) {
@@ -86,7 +91,8 @@ final class AlterShareGroupOffsetsHandler implements Handler<AlterShareGroupOffs
                 });
     }
 
-    private static AlterShareGroupOffsetsResponseTopic failed(AlterShareGroupOffsetsRequestTopic topic, ErrorCode error) {
+    private static AlterShareGroupOffsetsResponseTopic failed(
+            AlterShareGroupOffsetsRequestTopic topic, ErrorCode error) {
         var answer = new AlterShareGroupOffsetsResponseTopic().topicName(topic.topicName());
         for (var partition : topic.partitions()) {
             answer.partitions()

@@ -39,13 +39,17 @@ final class DeleteShareGroupOffsetsHandler implements Handler<DeleteShareGroupOf
 
     @Override
     public Declaration declaration() {
-        var access = Access.to(Operation.DELETE, ResourceType.GROUP, (DeleteShareGroupOffsetsRequest request) -> request.groupId())
+        var access = Access.to(
+                        Operation.DELETE,
+                        ResourceType.GROUP,
+                        (DeleteShareGroupOffsetsRequest request) -> request.groupId())
                 .and(Access.PER_RESOURCE);
         return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
-    public CompletionStage<DeleteShareGroupOffsetsResponse> handle(RequestContext context, DeleteShareGroupOffsetsRequest request) {
+    public CompletionStage<DeleteShareGroupOffsetsResponse> handle(
+            RequestContext context, DeleteShareGroupOffsetsRequest request) {
         var off = whyOff.get();
         if (off.isPresent()) {
             return CompletableFuture.completedFuture(
@@ -69,7 +73,8 @@ final class DeleteShareGroupOffsetsHandler implements Handler<DeleteShareGroupOf
         return coordinator
                 .askToWrite(
                         request.groupId(),
-                        (shard, now, pending) -> shard.protocol(ShareProtocol.class).deleteOffsets(now, allowed, pending),
+                        (shard, now, pending) ->
+                                shard.protocol(ShareProtocol.class).deleteOffsets(now, allowed, pending),
                         error -> failure(context, request, error))
                 .thenApply(response -> {
                     if (response.errorCode() == ErrorCode.NONE.code()) {

@@ -42,7 +42,8 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
     private final Cluster cluster;
     private final ShareOffsets offsets;
 
-    DescribeShareGroupOffsetsHandler(GroupCoordinator coordinator, Supplier<Optional<String>> whyOff, Cluster cluster, ShareOffsets offsets) {
+    DescribeShareGroupOffsetsHandler(
+            GroupCoordinator coordinator, Supplier<Optional<String>> whyOff, Cluster cluster, ShareOffsets offsets) {
         this.coordinator = coordinator;
         this.whyOff = whyOff;
         this.cluster = cluster;
@@ -60,7 +61,8 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
     }
 
     @Override
-    public CompletionStage<DescribeShareGroupOffsetsResponse> handle(RequestContext context, DescribeShareGroupOffsetsRequest request) {
+    public CompletionStage<DescribeShareGroupOffsetsResponse> handle(
+            RequestContext context, DescribeShareGroupOffsetsRequest request) {
         var answers = new ArrayList<CompletableFuture<DescribeShareGroupOffsetsResponseGroup>>();
         // All offsets of a group are collected once, however often a request asks for them.
         var whole = new HashMap<String, CompletableFuture<DescribeShareGroupOffsetsResponseGroup>>();
@@ -78,7 +80,8 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
                 answers.add(named(context, group));
             }
         }
-        return GroupHandlers.inOrder(answers).thenApply(groups -> new DescribeShareGroupOffsetsResponse().groups(groups));
+        return GroupHandlers.inOrder(answers)
+                .thenApply(groups -> new DescribeShareGroupOffsetsResponse().groups(groups));
     }
 
     private record Initialized(ErrorCode error, Map<Uuid, List<Integer>> partitions) {}

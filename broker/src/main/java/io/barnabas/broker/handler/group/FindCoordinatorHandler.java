@@ -123,7 +123,8 @@ final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest> {
             return none(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         }
         return leader(
-                context, new TopicPartition(topic.name(), cluster.partitionOf(topic.name(), key, topic.partitionCount())));
+                context,
+                new TopicPartition(topic.name(), cluster.partitionOf(topic.name(), key, topic.partitionCount())));
     }
 
     private Coordinator leader(RequestContext context, TopicPartition partition) {

@@ -20,10 +20,7 @@ public final class GroupHandlers {
     private GroupHandlers() {}
 
     public static List<Handler<?>> all(
-            GroupCoordinator coordinator,
-            Cluster cluster,
-            AutoTopics autoTopics,
-            TransactionalCommits commits) {
+            GroupCoordinator coordinator, Cluster cluster, AutoTopics autoTopics, TransactionalCommits commits) {
         return List.of(
                 new FindCoordinatorHandler(cluster, autoTopics),
                 new JoinGroupHandler(coordinator),

@@ -45,7 +45,8 @@ final class ShareGroupDescribeHandler implements Handler<ShareGroupDescribeReque
     }
 
     @Override
-    public CompletionStage<ShareGroupDescribeResponse> handle(RequestContext context, ShareGroupDescribeRequest request) {
+    public CompletionStage<ShareGroupDescribeResponse> handle(
+            RequestContext context, ShareGroupDescribeRequest request) {
         var off = whyOff.get();
         if (off.isPresent()) {
             var response = failure(context, request, ErrorCode.UNSUPPORTED_VERSION);

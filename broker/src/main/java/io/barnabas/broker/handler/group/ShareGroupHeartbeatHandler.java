@@ -42,13 +42,15 @@ final class ShareGroupHeartbeatHandler implements Handler<ShareGroupHeartbeatReq
 
     @Override
     public Declaration declaration() {
-        var access = Access.to(Operation.READ, ResourceType.GROUP, (ShareGroupHeartbeatRequest request) -> request.groupId())
+        var access = Access.to(
+                        Operation.READ, ResourceType.GROUP, (ShareGroupHeartbeatRequest request) -> request.groupId())
                 .and(Access.PER_RESOURCE);
         return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
-    public CompletionStage<ShareGroupHeartbeatResponse> handle(RequestContext context, ShareGroupHeartbeatRequest request) {
+    public CompletionStage<ShareGroupHeartbeatResponse> handle(
+            RequestContext context, ShareGroupHeartbeatRequest request) {
         var refusal = refusal(context, request).or(() -> ShareProtocol.check(request));
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(refusal.get());
@@ -63,7 +65,8 @@ final class ShareGroupHeartbeatHandler implements Handler<ShareGroupHeartbeatReq
     private Optional<ShareGroupHeartbeatResponse> refusal(RequestContext context, ShareGroupHeartbeatRequest request) {
         var off = whyOff.get();
         if (off.isPresent()) {
-            return Optional.of(failure(context, request, ErrorCode.UNSUPPORTED_VERSION).errorMessage(off.get()));
+            return Optional.of(
+                    failure(context, request, ErrorCode.UNSUPPORTED_VERSION).errorMessage(off.get()));
         }
         if (request.memberId().isEmpty() || request.memberId().length() > MAX_MEMBER_ID_LENGTH) {
             return Optional.of(failure(context, request, ErrorCode.INVALID_REQUEST));

@@ -1,5 +1,13 @@
 package io.barnabas.broker.handler.share;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.partition.Acknowledgement;
@@ -8,13 +16,6 @@ import io.barnabas.broker.share.session.ShareSession;
 import io.barnabas.broker.share.state.ShareStates.Outcome;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The acknowledgements in one ShareFetch or ShareAcknowledge request, and their results. */
 final class Acknowledgements {

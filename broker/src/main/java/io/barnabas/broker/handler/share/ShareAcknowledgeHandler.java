@@ -1,5 +1,10 @@
 package io.barnabas.broker.handler.share;
 
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -17,10 +22,6 @@ import io.barnabas.protocol.message.ShareAcknowledgeResponse;
 import io.barnabas.protocol.message.ShareAcknowledgeResponse.NodeEndpoint;
 import io.barnabas.protocol.message.ShareAcknowledgeResponse.PartitionData;
 import io.barnabas.protocol.message.ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * API 79 · ShareAcknowledge · v1–2.

@@ -1,5 +1,9 @@
 package io.barnabas.broker.handler.share;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.session.PartitionId;
@@ -12,9 +16,6 @@ import io.barnabas.protocol.message.ShareFetchResponse.NodeEndpoint;
 import io.barnabas.protocol.message.ShareFetchResponse.PartitionData;
 import io.barnabas.protocol.message.ShareFetchResponse.ShareFetchableTopicResponse;
 import io.barnabas.protocol.wire.RecordBytes;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
 /** Builds one ShareFetch response. */
 final class ShareFetchAnswer {

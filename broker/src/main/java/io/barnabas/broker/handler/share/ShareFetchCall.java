@@ -1,5 +1,11 @@
 package io.barnabas.broker.handler.share;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.partition.Claim;
 import io.barnabas.broker.share.partition.Delivery;
@@ -12,11 +18,6 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ShareFetchRequest;
 import io.barnabas.protocol.message.ShareFetchResponse;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One ShareFetch request in progress, on its connection's thread. Its acknowledgements are committed first, because

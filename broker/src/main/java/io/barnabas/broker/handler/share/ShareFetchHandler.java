@@ -1,5 +1,10 @@
 package io.barnabas.broker.handler.share;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
@@ -17,10 +22,6 @@ import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ShareFetchRequest;
 import io.barnabas.protocol.message.ShareFetchResponse;
 import io.barnabas.protocol.wire.ApiMessage;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * API 78 · ShareFetch · v1–2.
@@ -128,10 +129,8 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest> {
             return CompletableFuture.completedFuture(refusal);
         }
         var later = new CompletableFuture<ShareFetchResponse>();
-        requests.timer()
-                .schedule(
-                        Math.min(request.maxWaitMs(), MAX_REFUSAL_DELAY_MS),
-                        () -> context.thread().execute(() -> later.complete(refusal)));
+        requests.timer().schedule(Math.min(request.maxWaitMs(), MAX_REFUSAL_DELAY_MS), () -> context.thread()
+                .execute(() -> later.complete(refusal)));
         return later;
     }
 

@@ -23,7 +23,8 @@ final class DeleteShareGroupStateHandler extends StateHandler<DeleteShareGroupSt
     @Override
     boolean isIgnored(DeleteShareGroupStateRequest request) {
         return request.groupId().isEmpty()
-                || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty());
+                || request.topics().stream()
+                        .anyMatch(topic -> topic.partitions().isEmpty());
     }
 
     @Override

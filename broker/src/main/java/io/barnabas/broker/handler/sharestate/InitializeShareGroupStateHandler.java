@@ -23,7 +23,8 @@ final class InitializeShareGroupStateHandler extends StateHandler<InitializeShar
     @Override
     boolean isIgnored(InitializeShareGroupStateRequest request) {
         return request.groupId().isEmpty()
-                || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty());
+                || request.topics().stream()
+                        .anyMatch(topic -> topic.partitions().isEmpty());
     }
 
     @Override
@@ -44,7 +45,8 @@ final class InitializeShareGroupStateHandler extends StateHandler<InitializeShar
     }
 
     @Override
-    InitializeShareGroupStateResponse response(InitializeShareGroupStateRequest request, Supplier<StateAnswer> answers) {
+    InitializeShareGroupStateResponse response(
+            InitializeShareGroupStateRequest request, Supplier<StateAnswer> answers) {
         var response = emptyResponse();
         for (var topic : request.topics()) {
             var results = new InitializeShareGroupStateResponse.InitializeStateResult().topicId(topic.topicId());

@@ -24,7 +24,8 @@ final class ReadShareGroupStateHandler extends StateHandler<ReadShareGroupStateR
     @Override
     boolean isIgnored(ReadShareGroupStateRequest request) {
         return request.groupId().isEmpty()
-                || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty());
+                || request.topics().stream()
+                        .anyMatch(topic -> topic.partitions().isEmpty());
     }
 
     @Override

@@ -26,7 +26,8 @@ final class ReadShareGroupStateSummaryHandler extends StateHandler<ReadShareGrou
     @Override
     boolean isIgnored(ReadShareGroupStateSummaryRequest request) {
         return request.groupId().isEmpty()
-                || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty());
+                || request.topics().stream()
+                        .anyMatch(topic -> topic.partitions().isEmpty());
     }
 
     @Override
@@ -47,7 +48,8 @@ final class ReadShareGroupStateSummaryHandler extends StateHandler<ReadShareGrou
     }
 
     @Override
-    ReadShareGroupStateSummaryResponse response(ReadShareGroupStateSummaryRequest request, Supplier<StateAnswer> answers) {
+    ReadShareGroupStateSummaryResponse response(
+            ReadShareGroupStateSummaryRequest request, Supplier<StateAnswer> answers) {
         var response = emptyResponse();
         for (var topic : request.topics()) {
             var results = new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult().topicId(topic.topicId());

@@ -26,7 +26,8 @@ final class WriteShareGroupStateHandler extends StateHandler<WriteShareGroupStat
     @Override
     boolean isIgnored(WriteShareGroupStateRequest request) {
         return request.groupId().isEmpty()
-                || request.topics().stream().anyMatch(topic -> topic.partitions().isEmpty());
+                || request.topics().stream()
+                        .anyMatch(topic -> topic.partitions().isEmpty());
     }
 
     @Override
@@ -35,13 +36,15 @@ final class WriteShareGroupStateHandler extends StateHandler<WriteShareGroupStat
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var key = new ShareKey(request.groupId(), topic.topicId(), partition.partition());
-                calls.add(new StateCall.Write(key,
+                calls.add(new StateCall.Write(
+                        key,
                         partition.stateEpoch(),
                         partition.leaderEpoch(),
                         partition.startOffset(),
                         partition.deliveryCompleteCount(),
                         partition.stateBatches().stream()
-                                .map(b -> new StateBatch(b.firstOffset(), b.lastOffset(), b.deliveryState(), b.deliveryCount()))
+                                .map(b -> new StateBatch(
+                                        b.firstOffset(), b.lastOffset(), b.deliveryState(), b.deliveryCount()))
                                 .toList()));
             }
         }

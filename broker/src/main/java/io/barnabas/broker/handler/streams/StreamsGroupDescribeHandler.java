@@ -1,5 +1,11 @@
 package io.barnabas.broker.handler.streams;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -19,11 +25,6 @@ import io.barnabas.protocol.message.StreamsGroupDescribeRequest;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.DescribedGroup;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.TopicInfo;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * API 89 · StreamsGroupDescribe · v0–1. Describes streams groups with their topology, members and tasks (KIP-1071). v1:
@@ -82,7 +83,8 @@ final class StreamsGroupDescribeHandler implements Handler<StreamsGroupDescribeR
         return coordinator
                 .read(
                         id,
-                        shard -> shard.protocol(StreamsProtocol.class).describe(id, request.includeTopologyDescription()),
+                        shard -> shard.protocol(StreamsProtocol.class)
+                                .describe(id, request.includeTopologyDescription()),
                         error -> failed(id, error))
                 .thenApply(group -> {
                     if (!isVisible(context, group)) {
@@ -92,7 +94,9 @@ final class StreamsGroupDescribeHandler implements Handler<StreamsGroupDescribeR
                     }
                     boolean withOperations =
                             request.includeAuthorizedOperations() && group.errorCode() == ErrorCode.NONE.code();
-                    return withOperations ? group.authorizedOperations(AuthorizedOperations.ofGroup(context, id)) : group;
+                    return withOperations
+                            ? group.authorizedOperations(AuthorizedOperations.ofGroup(context, id))
+                            : group;
                 });
     }
 
@@ -101,7 +105,9 @@ final class StreamsGroupDescribeHandler implements Handler<StreamsGroupDescribeR
                 || group.topology().subtopologies().stream()
                         .flatMap(one -> Stream.concat(
                                 Stream.concat(one.sourceTopics().stream(), one.repartitionSinkTopics().stream()),
-                                Stream.concat(one.repartitionSourceTopics().stream(), one.stateChangelogTopics().stream())
+                                Stream.concat(
+                                                one.repartitionSourceTopics().stream(),
+                                                one.stateChangelogTopics().stream())
                                         .map(TopicInfo::name)))
                         .distinct()
                         .allMatch(topic -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic));

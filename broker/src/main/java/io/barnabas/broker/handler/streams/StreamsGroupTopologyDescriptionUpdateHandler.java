@@ -1,5 +1,8 @@
 package io.barnabas.broker.handler.streams;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -15,8 +18,6 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateResponse;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * API 93 · StreamsGroupTopologyDescriptionUpdate · v0. A member that a heartbeat has asked for it sends the description of

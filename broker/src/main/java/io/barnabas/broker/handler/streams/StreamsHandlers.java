@@ -1,11 +1,12 @@
 package io.barnabas.broker.handler.streams;
 
+import java.util.List;
+
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.streams.StreamsGroups;
 import io.barnabas.broker.streams.TopologyTopics;
-import java.util.List;
 
 /** All handlers of this package. */
 public final class StreamsHandlers {

@@ -53,7 +53,8 @@ public final class StateCalls {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         CompletionStage<Integer> storedEpoch = outcome.error() == ErrorCode.FENCED_STATE_EPOCH
-                ? states.summary(key).thenApply(found -> found.error() == ErrorCode.NONE ? found.stateEpoch() : NO_EPOCH)
+                ? states.summary(key)
+                        .thenApply(found -> found.error() == ErrorCode.NONE ? found.stateEpoch() : NO_EPOCH)
                 : CompletableFuture.completedFuture(NO_EPOCH);
         return storedEpoch.thenApply(epoch -> Optional.of(new Failure(outcome.error(), outcome.message(), epoch)));
     }

@@ -62,7 +62,8 @@ public final class LetterProducer {
     }
 
     private CompletionStage<ErrorCode> send(TopicPartition to, Uuid topicId, int leaderId, Letters.Batch batch) {
-        var data = new ProduceRequest.PartitionProduceData().index(to.partition()).records(RecordBytes.of(batch.bytes()));
+        var data =
+                new ProduceRequest.PartitionProduceData().index(to.partition()).records(RecordBytes.of(batch.bytes()));
         var request = new ProduceRequest()
                 .acks((short) -1)
                 .timeoutMs(COMMIT_MS)

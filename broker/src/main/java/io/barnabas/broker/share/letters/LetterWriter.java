@@ -79,7 +79,8 @@ public final class LetterWriter implements DeadLetters {
         if (partition == null || ranges.isEmpty()) {
             return CompletableFuture.completedFuture(ranges.isEmpty());
         }
-        var delivery = new Delivery(source, partition, new Letters(source, partition.name().topic(), ranges));
+        var delivery = new Delivery(
+                source, partition, new Letters(source, partition.name().topic(), ranges));
         delivery.queue();
         return delivery.done;
     }
@@ -87,7 +88,8 @@ public final class LetterWriter implements DeadLetters {
     /** Receives every change of the metadata. */
     public void apply(MetadataChange change) {
         if (!change.configs(ResourceType.GROUP).isEmpty()) {
-            counts.retain(groupId -> !change.after().configs().of(ResourceType.GROUP, groupId).isEmpty());
+            counts.retain(groupId ->
+                    !change.after().configs().of(ResourceType.GROUP, groupId).isEmpty());
         }
     }
 

@@ -1,12 +1,13 @@
 package io.barnabas.broker.share.partition;
 
+import java.io.IOException;
+import java.util.List;
+
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.ReadIsolation;
-import java.io.IOException;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,9 +1,10 @@
 package io.barnabas.broker.share.partition;
 
+import java.util.List;
+
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.RecordBytes;
-import java.util.List;
 
 /**
  * What a fetch gets from one share partition.

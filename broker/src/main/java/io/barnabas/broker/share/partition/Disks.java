@@ -1,8 +1,9 @@
 package io.barnabas.broker.share.partition;
 
+import java.util.concurrent.Executor;
+
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.storage.dir.LogDirectory;
-import java.util.concurrent.Executor;
 
 /** Where share partitions wait for a disk. Any thread. */
 public interface Disks {

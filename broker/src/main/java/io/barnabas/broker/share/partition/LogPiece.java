@@ -1,5 +1,10 @@
 package io.barnabas.broker.share.partition;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.RecordBytes;
@@ -10,10 +15,6 @@ import io.barnabas.storage.log.ReadIsolation;
 import io.barnabas.storage.log.ReadResult;
 import io.barnabas.storage.producer.AbortedTransaction;
 import io.barnabas.storage.segment.BatchHeaders;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 
 /** The result of one read of a log, of which only the batch headers are looked at. It keeps its file open. */
 final class LogPiece implements AutoCloseable {

@@ -1,7 +1,8 @@
 package io.barnabas.broker.share.partition;
 
-import io.barnabas.broker.share.letters.DeadLetters.Cause;
 import java.util.Objects;
+
+import io.barnabas.broker.share.letters.DeadLetters.Cause;
 
 /** Neighbouring offsets of a {@link Window} about which everything is the same. */
 final class Range {

@@ -1,8 +1,9 @@
 package io.barnabas.broker.share.partition;
 
-import io.barnabas.broker.telemetry.Telemetry;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+
+import io.barnabas.broker.telemetry.Telemetry;
 
 /** The counters of all share partitions of a broker. Any thread. */
 final class ShareCounts {

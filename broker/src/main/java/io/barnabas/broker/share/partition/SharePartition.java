@@ -1,5 +1,12 @@
 package io.barnabas.broker.share.partition;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Waiters;
@@ -8,12 +15,6 @@ import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.share.state.ShareStates.Outcome;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -314,7 +315,9 @@ public final class SharePartition {
                 var view = partition.log().view();
                 window.startAtLeastAt(view.logStartOffset());
                 long offset = window.nextOffset(now);
-                boolean isWarm = partition.pageCache().expectsHit(view, offset, partition.clock().nanoTime())
+                boolean isWarm = partition
+                                .pageCache()
+                                .expectsHit(view, offset, partition.clock().nanoTime())
                         || (offset >= warmFrom && offset < warmTo);
                 if (offset < Deliveries.limit(view, now)) {
                     if (!isWarm) {

@@ -1,16 +1,17 @@
 package io.barnabas.broker.share.partition;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
+
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.share.letters.DeadLetters;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import java.util.function.Function;
 
 /**
  * The share partitions that this broker has loaded. One stays while a session uses it, a member holds its records, or

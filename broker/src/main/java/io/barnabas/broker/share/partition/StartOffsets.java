@@ -1,12 +1,13 @@
 package io.barnabas.broker.share.partition;
 
-import io.barnabas.broker.partition.Partition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+
+import io.barnabas.broker.partition.Partition;
 
 /** Applies {@code share.auto.offset.reset}. */
 final class StartOffsets {

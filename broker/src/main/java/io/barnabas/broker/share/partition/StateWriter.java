@@ -1,13 +1,14 @@
 package io.barnabas.broker.share.partition;
 
-import io.barnabas.broker.coordinator.share.ShareKey;
-import io.barnabas.broker.share.partition.SharePartitions.Surroundings;
-import io.barnabas.broker.share.state.ShareStates.Outcome;
-import io.barnabas.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+
+import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.broker.share.partition.SharePartitions.Surroundings;
+import io.barnabas.broker.share.state.ShareStates.Outcome;
+import io.barnabas.protocol.ErrorCode;
 
 /**
  * Stores the changes of one {@link Window} and writes its dead letters, one write of each kind at a time.
@@ -84,7 +85,9 @@ final class StateWriter {
         writesState = false;
         window.endWrite(outcome.error() == ErrorCode.NONE);
         whenWritten.accept(outcome.error());
-        var told = outcome.error() == ErrorCode.NONE ? outcome : new Outcome(forClient(outcome.error()), outcome.message());
+        var told = outcome.error() == ErrorCode.NONE
+                ? outcome
+                : new Outcome(forClient(outcome.error()), outcome.message());
         answers.forEach(answer -> answer.accept(told));
     }
 

@@ -1,5 +1,8 @@
 package io.barnabas.broker.share.partition;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.coordinator.share.StateBatch;
 import io.barnabas.broker.share.letters.DeadLetters;
@@ -9,8 +12,6 @@ import io.barnabas.broker.share.partition.Range.Storage;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.share.state.ShareStates.Outcome;
 import io.barnabas.protocol.ErrorCode;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The state of each offset of a share partition, from its start offset to the last one that was handed out. These are
@@ -31,7 +32,8 @@ final class Window {
     private static final Outcome LAST_NOT_HANDED_OUT = new Outcome(
             ErrorCode.INVALID_REQUEST, "Batch record not found. The last offset in request is past acquired records.");
     private static final Outcome NOT_ACQUIRED = new Outcome(
-            ErrorCode.INVALID_RECORD_STATE, "The batch cannot be acknowledged. The batch is not in the acquired state.");
+            ErrorCode.INVALID_RECORD_STATE,
+            "The batch cannot be acknowledged. The batch is not in the acquired state.");
     private static final Outcome HELD_BY_OTHER =
             new Outcome(ErrorCode.INVALID_RECORD_STATE, "Member is not the owner of batch record");
     private static final Outcome NO_RENEWAL =

@@ -1,14 +1,15 @@
 package io.barnabas.broker.share.session;
 
-import io.barnabas.broker.partition.Partition;
-import io.barnabas.broker.share.partition.SharePartition;
-import io.barnabas.broker.share.partition.SharePartitions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+
+import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.share.partition.SharePartition;
+import io.barnabas.broker.share.partition.SharePartitions;
 
 /** The partitions of one member on this broker, and the epoch of its next request. Any thread. */
 public final class ShareSession {

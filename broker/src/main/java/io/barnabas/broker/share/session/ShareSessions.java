@@ -1,10 +1,11 @@
 package io.barnabas.broker.share.session;
 
-import io.barnabas.protocol.ErrorCode;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+
+import io.barnabas.protocol.ErrorCode;
 
 /** The share sessions of this broker, by group and member. A full set evicts nobody. Any thread; the lock is short. */
 public final class ShareSessions {

@@ -64,7 +64,8 @@ public final class ClusterShareStates implements ShareStates {
     public CompletionStage<State> read(ShareKey key, int leaderEpoch) {
         return call(new StateCall.Read(key, leaderEpoch), answer -> {
             var state = answer.state();
-            return new State(answer.error(), answer.message(), state.stateEpoch(), state.startOffset(), state.batches());
+            return new State(
+                    answer.error(), answer.message(), state.stateEpoch(), state.startOffset(), state.batches());
         });
     }
 

@@ -61,7 +61,10 @@ final class RemoteCoordinator {
             for (int i = 0; i < MAX_CALLS_PER_ROUND && !waiting.isEmpty(); i++) {
                 var next = waiting.remove();
                 requests.computeIfAbsent(
-                                new Kind(next.call().getClass(), next.call().key().groupId()), kind -> new ArrayList<>())
+                                new Kind(
+                                        next.call().getClass(),
+                                        next.call().key().groupId()),
+                                kind -> new ArrayList<>())
                         .add(next);
             }
         }

@@ -145,8 +145,9 @@ public final class ShareCoordinator {
             for (int number : host.partitions()) {
                 host.tell(
                         number,
-                        (shard, now, nobody) ->
-                                partition(number).takesCoordinatorRecords() ? shard.dropDeleted(now) : shard.postpone(now));
+                        (shard, now, nobody) -> partition(number).takesCoordinatorRecords()
+                                ? shard.dropDeleted(now)
+                                : shard.postpone(now));
             }
         }
     }
@@ -162,7 +163,8 @@ public final class ShareCoordinator {
         var recent = writes.recent(clock.nanoTime());
         var pruned = Family.gauge(
                 prefix + "last_pruned_offset", "Offset before which the log was last deleted", "topic", "partition");
-        new TreeMap<>(prunedOffsets).forEach((number, offset) -> pruned.add(offset.doubleValue(), TOPIC, number.toString()));
+        new TreeMap<>(prunedOffsets)
+                .forEach((number, offset) -> pruned.add(offset.doubleValue(), TOPIC, number.toString()));
         return List.of(
                 Family.gauge(prefix + "num_partitions", "Partitions of " + TOPIC + " led here", "state")
                         .add(host.active(), "active")

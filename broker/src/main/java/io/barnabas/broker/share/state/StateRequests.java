@@ -31,26 +31,36 @@ final class StateRequests {
         if (first instanceof StateCall.Initialize) {
             return new InitializeShareGroupStateRequest()
                     .groupId(groupId)
-                    .topics(calls.stream().map(call -> entry((StateCall.Initialize) call)).toList());
+                    .topics(calls.stream()
+                            .map(call -> entry((StateCall.Initialize) call))
+                            .toList());
         }
         if (first instanceof StateCall.Read) {
             return new ReadShareGroupStateRequest()
                     .groupId(groupId)
-                    .topics(calls.stream().map(call -> entry((StateCall.Read) call)).toList());
+                    .topics(calls.stream()
+                            .map(call -> entry((StateCall.Read) call))
+                            .toList());
         }
         if (first instanceof StateCall.Write) {
             return new WriteShareGroupStateRequest()
                     .groupId(groupId)
-                    .topics(calls.stream().map(call -> entry((StateCall.Write) call)).toList());
+                    .topics(calls.stream()
+                            .map(call -> entry((StateCall.Write) call))
+                            .toList());
         }
         if (first instanceof StateCall.Delete) {
             return new DeleteShareGroupStateRequest()
                     .groupId(groupId)
-                    .topics(calls.stream().map(call -> entry((StateCall.Delete) call)).toList());
+                    .topics(calls.stream()
+                            .map(call -> entry((StateCall.Delete) call))
+                            .toList());
         }
         return new ReadShareGroupStateSummaryRequest()
                 .groupId(groupId)
-                .topics(calls.stream().map(call -> entry((StateCall.Summarize) call)).toList());
+                .topics(calls.stream()
+                        .map(call -> entry((StateCall.Summarize) call))
+                        .toList());
     }
 
     private static InitializeShareGroupStateRequest.InitializeStateData entry(StateCall.Initialize call) {
@@ -114,27 +124,32 @@ final class StateRequests {
         if (response instanceof InitializeShareGroupStateResponse initialized) {
             for (var topic : initialized.results()) {
                 topic.partitions()
-                        .forEach(result -> answers.add(answer(result.errorCode(), result.errorMessage(), StoredState.NONE)));
+                        .forEach(result ->
+                                answers.add(answer(result.errorCode(), result.errorMessage(), StoredState.NONE)));
             }
         } else if (response instanceof ReadShareGroupStateResponse read) {
             for (var topic : read.results()) {
                 topic.partitions()
-                        .forEach(result -> answers.add(answer(result.errorCode(), result.errorMessage(), state(result))));
+                        .forEach(result ->
+                                answers.add(answer(result.errorCode(), result.errorMessage(), state(result))));
             }
         } else if (response instanceof WriteShareGroupStateResponse written) {
             for (var topic : written.results()) {
                 topic.partitions()
-                        .forEach(result -> answers.add(answer(result.errorCode(), result.errorMessage(), StoredState.NONE)));
+                        .forEach(result ->
+                                answers.add(answer(result.errorCode(), result.errorMessage(), StoredState.NONE)));
             }
         } else if (response instanceof DeleteShareGroupStateResponse deleted) {
             for (var topic : deleted.results()) {
                 topic.partitions()
-                        .forEach(result -> answers.add(answer(result.errorCode(), result.errorMessage(), StoredState.NONE)));
+                        .forEach(result ->
+                                answers.add(answer(result.errorCode(), result.errorMessage(), StoredState.NONE)));
             }
         } else if (response instanceof ReadShareGroupStateSummaryResponse summaries) {
             for (var topic : summaries.results()) {
                 topic.partitions()
-                        .forEach(result -> answers.add(answer(result.errorCode(), result.errorMessage(), state(result))));
+                        .forEach(result ->
+                                answers.add(answer(result.errorCode(), result.errorMessage(), state(result))));
             }
         }
         return answers;
@@ -154,6 +169,10 @@ final class StateRequests {
 
     private static StoredState state(ReadShareGroupStateSummaryResponse.PartitionResult result) {
         return new StoredState(
-                result.stateEpoch(), result.leaderEpoch(), result.startOffset(), result.deliveryCompleteCount(), List.of());
+                result.stateEpoch(),
+                result.leaderEpoch(),
+                result.startOffset(),
+                result.deliveryCompleteCount(),
+                List.of());
     }
 }

@@ -1,11 +1,5 @@
 package io.barnabas.broker.coordinator.group;
 
-import static io.barnabas.broker.coordinator.group.ShardDriver.GROUP;
-import static io.barnabas.broker.coordinator.group.ShardDriver.commitRequest;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,6 +20,12 @@ import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.barnabas.broker.coordinator.group.ShardDriver.GROUP;
+import static io.barnabas.broker.coordinator.group.ShardDriver.commitRequest;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 /** Checks that Kafka can read our records, and that we can read Kafka's. */
 class KafkaRecordsTest {

@@ -49,7 +49,8 @@ final class ShareDriver {
 
     /** Rebuilds a shard from the log. Each record is encoded and decoded. */
     GroupShard rebuilt() {
-        var config = new ShareGroupConfig(MAX_SIZE, id -> new Pace(SESSION_MS, INTERVAL_MS, 1_000), bytes -> bytes <= roomBytes);
+        var config = new ShareGroupConfig(
+                MAX_SIZE, id -> new Pace(SESSION_MS, INTERVAL_MS, 1_000), bytes -> bytes <= roomBytes);
         var rebuilt = new GroupShard(
                 ShardDriver.config(10),
                 ShardDriver.consumerConfig(10, ConsumerGroupConfig.Migration.BIDIRECTIONAL),
@@ -93,7 +94,9 @@ final class ShareDriver {
     }
 
     void take(Decision decision) {
-        long sizeBytes = decision.records().stream().mapToLong(CoordinatorRecord::sizeBytes).sum();
+        long sizeBytes = decision.records().stream()
+                .mapToLong(CoordinatorRecord::sizeBytes)
+                .sum();
         if (decision.atomic() && sizeBytes > ShardDriver.config(10).maxRecordBytes()) {
             throw new AssertionError("The log would reject a batch of " + sizeBytes + " bytes");
         }

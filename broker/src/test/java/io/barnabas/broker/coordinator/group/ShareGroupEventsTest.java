@@ -1,10 +1,5 @@
 package io.barnabas.broker.coordinator.group;
 
-import static io.barnabas.broker.coordinator.group.ShareDriver.GROUP;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +13,11 @@ import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
 import io.barnabas.broker.coordinator.group.topics.TopicFacts;
 import io.barnabas.broker.coordinator.share.ShareKey;
 import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.coordinator.group.ShareDriver.GROUP;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Random members, administrators, topics, failures of the share coordinator, fail-overs and compaction. */
 class ShareGroupEventsTest {
@@ -135,8 +135,9 @@ class ShareGroupEventsTest {
             for (var count : List.of(Count.MEMBER_BYTES, Count.SHARE_EMPTY, Count.SHARE_STABLE)) {
                 assertEquals(driver.shard.counts().get(count), rebuilt.counts().get(count));
             }
-            theirs.initialized(GROUP).forEach((topic, partitions) -> partitions.forEach(
-                    partition -> assertNotNull(stored.get(new ShareKey(GROUP, topic, partition)), "no state")));
+            theirs.initialized(GROUP)
+                    .forEach((topic, partitions) -> partitions.forEach(
+                            partition -> assertNotNull(stored.get(new ShareKey(GROUP, topic, partition)), "no state")));
             if (driver.types().isEmpty()) {
                 assertTrue(
                         stored.keySet().stream().allMatch(key -> driver.topics.byId(key.topicId()) == null),

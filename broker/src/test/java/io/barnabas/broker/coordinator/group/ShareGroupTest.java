@@ -1,12 +1,5 @@
 package io.barnabas.broker.coordinator.group;
 
-import static io.barnabas.broker.coordinator.group.ShareDriver.GROUP;
-import static io.barnabas.broker.coordinator.group.ShareDriver.partitions;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +20,13 @@ import io.barnabas.protocol.message.ShareGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.coordinator.group.ShareDriver.GROUP;
+import static io.barnabas.broker.coordinator.group.ShareDriver.partitions;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ShareGroupTest {
     private final ShareDriver driver = new ShareDriver();
@@ -58,7 +58,9 @@ class ShareGroupTest {
         var assigned = driver.heartbeat("a", 2);
         assertEquals(3, assigned.memberEpoch());
         assertEquals(List.of(0, 1), partitions(assigned));
-        assertEquals(Notice.Kind.STABILIZED, driver.notices.get(driver.notices.size() - 1).kind());
+        assertEquals(
+                Notice.Kind.STABILIZED,
+                driver.notices.get(driver.notices.size() - 1).kind());
     }
 
     @Test
@@ -110,7 +112,8 @@ class ShareGroupTest {
         driver.heartbeat("a", 0, "t");
         var work = driver.work.remove();
         var fenced = new StateWork.Failure(ErrorCode.FENCED_STATE_EPOCH, "old", 70);
-        driver.take(driver.share().done(driver.now(), work, Map.of(work.calls().get(0).key(), fenced)));
+        driver.take(driver.share()
+                .done(driver.now(), work, Map.of(work.calls().get(0).key(), fenced)));
         driver.pass(100);
         driver.heartbeat("a", 0, "t");
         assertEquals(71, epoch(driver.finish()));
@@ -240,7 +243,9 @@ class ShareGroupTest {
         short noRoom = ErrorCode.COORDINATOR_NOT_AVAILABLE.code();
         driver.roomBytes = 0;
         assertEquals(noRoom, driver.heartbeat("a", 0, "t").errorCode());
-        assertEquals(noRoom, ((AlterShareGroupOffsetsResponse) driver.alter("t", 0, 0).response()).errorCode());
+        assertEquals(
+                noRoom,
+                ((AlterShareGroupOffsetsResponse) driver.alter("t", 0, 0).response()).errorCode());
         assertEquals(List.of(), driver.log);
 
         driver.roomBytes = 10_000;
@@ -325,8 +330,14 @@ class ShareGroupTest {
         for (var record : driver.log) {
             var read = kafka.deserialize(record.encodedKey(), record.encodedValue());
             assertEquals(ByteBuffer.wrap(kafka.serializeKey(read)), record.encodedKey());
-            assertEquals(record.isTombstone() ? null : ByteBuffer.wrap(kafka.serializeValue(read)), record.encodedValue());
+            assertEquals(
+                    record.isTombstone() ? null : ByteBuffer.wrap(kafka.serializeValue(read)), record.encodedValue());
         }
-        assertEquals(6, driver.log.stream().map(record -> record.key().apiKey()).distinct().count());
+        assertEquals(
+                6,
+                driver.log.stream()
+                        .map(record -> record.key().apiKey())
+                        .distinct()
+                        .count());
     }
 }

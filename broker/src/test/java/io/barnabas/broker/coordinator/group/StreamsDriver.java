@@ -1,5 +1,9 @@
 package io.barnabas.broker.coordinator.group;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Moment;
@@ -21,9 +25,6 @@ import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateResponse;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.ApiMessage;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 
 /** Drives the streams group "g" in a shard with a simulated clock and log. Its one subtopology reads the topic "t". */
 final class StreamsDriver {
@@ -148,10 +149,14 @@ final class StreamsDriver {
     }
 
     static StreamsGroupHeartbeatRequest stay(String memberId, int epoch) {
-        return new StreamsGroupHeartbeatRequest().groupId(GROUP).memberId(memberId).memberEpoch(epoch);
+        return new StreamsGroupHeartbeatRequest()
+                .groupId(GROUP)
+                .memberId(memberId)
+                .memberEpoch(epoch);
     }
 
-    static StreamsGroupHeartbeatRequest owning(String memberId, int epoch, List<Integer> active, List<Integer> standby) {
+    static StreamsGroupHeartbeatRequest owning(
+            String memberId, int epoch, List<Integer> active, List<Integer> standby) {
         return stay(memberId, epoch)
                 .activeTasks(ids(active))
                 .standbyTasks(ids(standby))

@@ -1,14 +1,10 @@
 package io.barnabas.broker.coordinator.group;
 
-import static io.barnabas.broker.coordinator.group.StreamsDriver.join;
-import static io.barnabas.broker.coordinator.group.StreamsDriver.owning;
-import static io.barnabas.broker.coordinator.group.StreamsDriver.partitions;
-import static io.barnabas.broker.coordinator.group.StreamsDriver.stay;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
@@ -26,12 +22,17 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest.TopologyDescriptionSubtopology;
 import io.barnabas.protocol.wire.WireWriter;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.coordinator.group.StreamsDriver.join;
+import static io.barnabas.broker.coordinator.group.StreamsDriver.owning;
+import static io.barnabas.broker.coordinator.group.StreamsDriver.partitions;
+import static io.barnabas.broker.coordinator.group.StreamsDriver.stay;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What a comparison with Kafka cannot show about streams groups: timeouts, loads, limits, and known bugs. */
 class StreamsGroupTest {
@@ -51,7 +52,8 @@ class StreamsGroupTest {
     @Test
     void aFencedMemberRejoinsWithItsIdAndEpochZero() {
         twoMembers();
-        assertEquals(ErrorCode.FENCED_MEMBER_EPOCH.code(), driver.hear(stay("a", 9)).errorCode());
+        assertEquals(
+                ErrorCode.FENCED_MEMBER_EPOCH.code(), driver.hear(stay("a", 9)).errorCode());
         var again = driver.hear(join("a"));
         assertEquals(3, again.memberEpoch());
         assertEquals(List.of(0, 1), partitions(again.activeTasks()));
@@ -60,8 +62,12 @@ class StreamsGroupTest {
     @Test
     void aFencedStaticMemberRejoinsWithItsIdButNobodyElseTakesItsPlace() {
         driver.hear(join("a").instanceId("i"));
-        assertEquals(List.of(0, 1, 2, 3), partitions(driver.hear(join("a").instanceId("i")).activeTasks()));
-        assertEquals(ErrorCode.UNRELEASED_INSTANCE_ID.code(), driver.hear(join("b").instanceId("i")).errorCode());
+        assertEquals(
+                List.of(0, 1, 2, 3),
+                partitions(driver.hear(join("a").instanceId("i")).activeTasks()));
+        assertEquals(
+                ErrorCode.UNRELEASED_INSTANCE_ID.code(),
+                driver.hear(join("b").instanceId("i")).errorCode());
     }
 
     /** KAFKA-19779. */
@@ -81,8 +87,11 @@ class StreamsGroupTest {
         driver.hear(stay("a", 3).rackId("r"));
         var before = driver.describe().members();
         // The first record of "a" stays, with all tasks. The next one that is left comes after "b" has got its tasks.
-        var progressOfA = new StreamsGroupCurrentMemberAssignmentKey().groupId("g").memberId("a");
-        var ofA = driver.log.stream().filter(record -> record.key().equals(progressOfA)).toList();
+        var progressOfA =
+                new StreamsGroupCurrentMemberAssignmentKey().groupId("g").memberId("a");
+        var ofA = driver.log.stream()
+                .filter(record -> record.key().equals(progressOfA))
+                .toList();
         driver.log.removeAll(ofA.subList(1, ofA.size() - 1));
         driver.failOver();
         assertEquals(before, driver.describe().members());
@@ -114,14 +123,16 @@ class StreamsGroupTest {
 
     private static List<TaskOffset> state(int... partitions) {
         return IntStream.of(partitions)
-                .mapToObj(partition -> new TaskOffset().subtopologyId("0").partition(partition).offset(100))
+                .mapToObj(partition ->
+                        new TaskOffset().subtopologyId("0").partition(partition).offset(100))
                 .toList();
     }
 
     /** Pull request 20854 of Kafka. */
     @Test
     void allMembersLearnOfANewEndpointAndTheNewcomerToo() {
-        int epoch = driver.hear(join("a").userEndpoint(new Endpoint().host("ha"))).endpointInformationEpoch();
+        int epoch =
+                driver.hear(join("a").userEndpoint(new Endpoint().host("ha"))).endpointInformationEpoch();
         assertEquals(List.of("ha", "hb"), hosts(driver.hear(join("b").userEndpoint(new Endpoint().host("hb")))));
         assertEquals(List.of("hb", "ha"), hosts(driver.hear(stay("a", 2).endpointInformationEpoch(epoch))));
     }
@@ -155,7 +166,8 @@ class StreamsGroupTest {
         var twice = join("a");
         twice.topology().subtopologies(Collections.nCopies(2, reading(0, "t").subtopologyId(name)));
         driver.hear(join("a"));
-        for (var request : List.of(twice, stay(name, -1).shutdownApplication(true), stay("a", 2).groupId(name))) {
+        for (var request : List.of(
+                twice, stay(name, -1).shutdownApplication(true), stay("a", 2).groupId(name))) {
             var response = driver.hear(request);
             assertNotNull(response.errorMessage());
             response.write(new WireWriter(), (short) 1);
@@ -188,7 +200,8 @@ class StreamsGroupTest {
         driver.pass(StreamsDriver.REBALANCE_MS - 1);
         assertEquals(0, driver.hear(stay("a", 2)).errorCode());
         driver.pass(1);
-        assertEquals(ErrorCode.UNKNOWN_MEMBER_ID.code(), driver.hear(stay("a", 2)).errorCode());
+        assertEquals(
+                ErrorCode.UNKNOWN_MEMBER_ID.code(), driver.hear(stay("a", 2)).errorCode());
         assertEquals(List.of(0, 1, 2, 3), partitions(driver.hear(stay("b", 3)).activeTasks()));
     }
 
@@ -255,7 +268,9 @@ class StreamsGroupTest {
                 IntStream.range(0, 100).mapToObj(id -> reading(id, "wide")).toList())) {
             var request = join("a");
             request.topology().subtopologies(subtopologies);
-            assertEquals(ErrorCode.STREAMS_INVALID_TOPOLOGY.code(), driver.hear(request).errorCode());
+            assertEquals(
+                    ErrorCode.STREAMS_INVALID_TOPOLOGY.code(),
+                    driver.hear(request).errorCode());
         }
         assertEquals(List.of(), driver.log);
     }
@@ -279,10 +294,14 @@ class StreamsGroupTest {
     void withoutMemoryNewMembersAndTasksWaitAndOldMembersGoOn() {
         twoMembers();
         driver.freeBytes = 0;
-        assertEquals(ErrorCode.COORDINATOR_NOT_AVAILABLE.code(), driver.hear(join("c")).errorCode());
+        assertEquals(
+                ErrorCode.COORDINATOR_NOT_AVAILABLE.code(),
+                driver.hear(join("c")).errorCode());
         assertEquals(0, driver.hear(stay("a", 3).taskOffsets(state(0, 1))).errorCode());
         driver.standbys = 1;
-        assertEquals(Status.ASSIGNMENT_DELAYED.code(), driver.hear(stay("a", 3)).status().get(0).statusCode());
+        assertEquals(
+                Status.ASSIGNMENT_DELAYED.code(),
+                driver.hear(stay("a", 3)).status().get(0).statusCode());
         driver.freeBytes = Long.MAX_VALUE;
         assertEquals(List.of(2, 3), partitions(driver.hear(stay("a", 3)).standbyTasks()));
     }
@@ -314,7 +333,8 @@ class StreamsGroupTest {
     }
 
     private static StreamsGroupTopologyDescriptionUpdateRequest description(int kilobytes) {
-        var request = new StreamsGroupTopologyDescriptionUpdateRequest().groupId("g").memberId("a");
+        var request =
+                new StreamsGroupTopologyDescriptionUpdateRequest().groupId("g").memberId("a");
         var subtopology = new TopologyDescriptionSubtopology().subtopologyId("x".repeat(1_000));
         request.topologyDescription().subtopologies(Collections.nCopies(kilobytes, subtopology));
         return request;

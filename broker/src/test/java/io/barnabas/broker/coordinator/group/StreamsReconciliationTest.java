@@ -1,17 +1,18 @@
 package io.barnabas.broker.coordinator.group;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+
+import io.barnabas.broker.coordinator.group.streams.tasks.Role;
+import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Members of a streams group come and go in a seeded order, lose responses and are slow to give up tasks, while the log
@@ -78,7 +79,10 @@ class StreamsReconciliationTest {
                 }
             }
             if (!clients.isEmpty()) {
-                long processes = clients.stream().map(client -> client.process).distinct().count();
+                long processes = clients.stream()
+                        .map(client -> client.process)
+                        .distinct()
+                        .count();
                 assertEquals("Stable", driver.describe().groupState(), where);
                 assertEquals(PARTITIONS, running(Role.ACTIVE), where);
                 assertEquals(PARTITIONS * Math.min(driver.standbys, processes - 1), running(Role.STANDBY), where);
@@ -86,7 +90,9 @@ class StreamsReconciliationTest {
         }
 
         private long running(Role role) {
-            return clients.stream().mapToLong(client -> client.running(role).size()).sum();
+            return clients.stream()
+                    .mapToLong(client -> client.running(role).size())
+                    .sum();
         }
 
         private void act(int step) {
@@ -147,7 +153,8 @@ class StreamsReconciliationTest {
                 StreamsDriver.partitions(response.activeTasks()).forEach(task -> told.put(task, Role.ACTIVE));
                 client.told = told;
                 var before = Map.copyOf(client.runs);
-                told.forEach((task, role) -> client.runs.merge(task, role, (was, now) -> was == Role.ACTIVE ? was : now));
+                told.forEach(
+                        (task, role) -> client.runs.merge(task, role, (was, now) -> was == Role.ACTIVE ? was : now));
                 client.reports = !client.runs.equals(before);
             }
         }

@@ -43,7 +43,8 @@ class ShareShardTest {
     private ShareShard shard = loaded();
 
     private ShareShard loaded() {
-        var loaded = new ShareShard(new ShareShard.Config(5, PRUNE_MS, 2_000, 1_000), key -> topics.contains(key.topicId()));
+        var loaded =
+                new ShareShard(new ShareShard.Config(5, PRUNE_MS, 2_000, 1_000), key -> topics.contains(key.topicId()));
         for (var record : log.subList(logStart, log.size())) {
             loaded.replay(ShareStateRecords.read(record.encodedKey(), record.encodedValue()), -1);
         }
@@ -152,7 +153,8 @@ class ShareShardTest {
         write(1, 0, 0, batch(3, 4, AVAILABLE, 2));
 
         assertEquals(List.of(batch(3, 3, ACKNOWLEDGED, 2), batch(4, 4, AVAILABLE, 2)), state().batches());
-        assertEquals(state(), ShareStateRecords.state((ShareSnapshotValue) log.get(log.size() - 1).value()));
+        assertEquals(state(), ShareStateRecords.state((ShareSnapshotValue)
+                log.get(log.size() - 1).value()));
     }
 
     @Test
@@ -160,7 +162,8 @@ class ShareShardTest {
         ask(new StateCall.Initialize(KEY, 1, 0));
         ask(new StateCall.Read(KEY, 7));
         ask(new StateCall.Initialize(KEY, 2, 0));
-        assertEquals(ErrorCode.FENCED_LEADER_EPOCH, ask(new StateCall.Read(KEY, 6)).error());
+        assertEquals(
+                ErrorCode.FENCED_LEADER_EPOCH, ask(new StateCall.Read(KEY, 6)).error());
         ask(new StateCall.Read(KEY, 7));
         passTime();
         shard = loaded();
@@ -187,7 +190,9 @@ class ShareShardTest {
         ask(new StateCall.Initialize(large, 1, 0));
         shard = loaded();
 
-        assertEquals(ErrorCode.INVALID_REQUEST, ask(new StateCall.Initialize(OTHER, 1, 0)).error());
+        assertEquals(
+                ErrorCode.INVALID_REQUEST,
+                ask(new StateCall.Initialize(OTHER, 1, 0)).error());
         assertEquals(ErrorCode.NONE, ask(new StateCall.Initialize(KEY, 2, 0)).error());
         ask(new StateCall.Delete(large));
         assertEquals(ErrorCode.NONE, ask(new StateCall.Initialize(OTHER, 1, 0)).error());
@@ -263,6 +268,7 @@ class ShareShardTest {
         var accepted = List.of(batch(5, 5, ACKNOWLEDGED, 1));
         log.add(ShareStateRecords.update(KEY, 0, new StoredState(0, -1, -1, 1, accepted), accepted));
 
-        assertEquals(new StoredState(1, 3, 4, 1, accepted), loaded().summary(KEY).state());
+        assertEquals(
+                new StoredState(1, 3, 4, 1, accepted), loaded().summary(KEY).state());
     }
 }

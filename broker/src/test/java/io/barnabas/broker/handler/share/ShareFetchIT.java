@@ -1,13 +1,18 @@
 package io.barnabas.broker.handler.share;
 
-import static io.barnabas.broker.handler.share.ShareMember.FOR_EVER_MS;
-import static io.barnabas.broker.handler.share.ShareMember.acknowledging;
-import static io.barnabas.broker.handler.share.ShareMember.acquired;
-import static io.barnabas.broker.share.partition.Acknowledgement.ACCEPT;
-import static io.barnabas.broker.share.partition.Acknowledgement.GAP;
-import static io.barnabas.broker.share.partition.Acknowledgement.RELEASE;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.RawClient;
@@ -35,19 +40,6 @@ import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.ReadShareGroupStateSummaryRequest;
 import io.barnabas.protocol.message.ReadShareGroupStateSummaryResponse;
 import io.barnabas.protocol.wire.RecordBytes;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -69,6 +61,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static io.barnabas.broker.handler.share.ShareMember.FOR_EVER_MS;
+import static io.barnabas.broker.handler.share.ShareMember.acknowledging;
+import static io.barnabas.broker.handler.share.ShareMember.acquired;
+import static io.barnabas.broker.share.partition.Acknowledgement.ACCEPT;
+import static io.barnabas.broker.share.partition.Acknowledgement.GAP;
+import static io.barnabas.broker.share.partition.Acknowledgement.RELEASE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** ShareFetch and ShareAcknowledge on a running broker. Each test has a topic and a group with its own name. */
 @Timeout(60)
@@ -124,7 +125,8 @@ class ShareFetchIT {
                 .topics()
                 .get(0)
                 .topicId();
-        var find = new FindCoordinatorRequest().keyType(SHARE_KEY).coordinatorKeys(List.of(name + ":" + topicId + ":0"));
+        var find =
+                new FindCoordinatorRequest().keyType(SHARE_KEY).coordinatorKeys(List.of(name + ":" + topicId + ":0"));
         await(() -> admin.call(find, 6, FindCoordinatorResponse.class)
                         .coordinators()
                         .get(0)
@@ -303,9 +305,9 @@ class ShareFetchIT {
                 member.send(member.request(1, FOR_EVER_MS));
             }
             try (var probe = member("m" + i)) {
-                await(() -> probe.call(probe.request(0, 0).shareSessionEpoch(99))
-                                .errorCode()
-                        == ErrorCode.SHARE_SESSION_NOT_FOUND.code());
+                await(() ->
+                        probe.call(probe.request(0, 0).shareSessionEpoch(99)).errorCode()
+                                == ErrorCode.SHARE_SESSION_NOT_FOUND.code());
             }
         }
         produce(10);
@@ -326,7 +328,10 @@ class ShareFetchIT {
         produce(10, 10);
         var old = member("a");
         assertEquals("0-9x1", old.fetch(10));
-        assertEquals("10-19x1", acquired(old.call(old.request(10, FOR_EVER_MS).memberId("witness").shareSessionEpoch(0))));
+        assertEquals(
+                "10-19x1",
+                acquired(old.call(
+                        old.request(10, FOR_EVER_MS).memberId("witness").shareSessionEpoch(0))));
         var reopened = member("a");
         assertEquals("", reopened.poll());
         old.close();
@@ -390,7 +395,8 @@ class ShareFetchIT {
         var member = member("a");
         assertEquals("", member.poll());
         member.send(member.request(500, FOR_EVER_MS));
-        admin.call(new DeleteTopicsRequest().timeoutMs(30_000).topicNames(List.of(name)), 5, DeleteTopicsResponse.class);
+        admin.call(
+                new DeleteTopicsRequest().timeoutMs(30_000).topicNames(List.of(name)), 5, DeleteTopicsResponse.class);
         var error = ErrorCode.of(
                 member.receive().responses().get(0).partitions().get(0).errorCode());
         assertTrue(error == ErrorCode.NOT_LEADER_OR_FOLLOWER || error == ErrorCode.UNKNOWN_TOPIC_ID, error::toString);

@@ -1,6 +1,8 @@
 package io.barnabas.broker.handler.share;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.protocol.ErrorCode;
@@ -10,9 +12,8 @@ import io.barnabas.protocol.message.ShareAcknowledgeRequest;
 import io.barnabas.protocol.message.ShareAcknowledgeResponse;
 import io.barnabas.protocol.message.ShareFetchRequest;
 import io.barnabas.protocol.message.ShareFetchResponse;
-import java.io.IOException;
-import java.util.List;
-import java.util.stream.Collectors;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A member of a share group that reads partition 0 of one topic with single requests. */
 final class ShareMember implements AutoCloseable {

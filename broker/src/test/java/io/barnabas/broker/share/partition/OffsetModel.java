@@ -1,8 +1,9 @@
 package io.barnabas.broker.share.partition;
 
-import io.barnabas.broker.coordinator.share.StateBatch;
 import java.util.ArrayList;
 import java.util.List;
+
+import io.barnabas.broker.coordinator.share.StateBatch;
 
 /** A share partition with one entry per offset, written for plainness. {@link WindowModelTest} compares with it. */
 final class OffsetModel {
@@ -81,7 +82,8 @@ final class OffsetModel {
     }
 
     private void moveStart() {
-        while (start < end && (at(start).isSkipped || (at(start).isFinished() && at(start).isStored()))) {
+        while (start < end
+                && (at(start).isSkipped || (at(start).isFinished() && at(start).isStored()))) {
             start++;
         }
     }

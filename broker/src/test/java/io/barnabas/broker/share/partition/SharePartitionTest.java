@@ -1,5 +1,17 @@
 package io.barnabas.broker.share.partition;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.barnabas.broker.coordinator.share.StateBatch;
+import io.barnabas.broker.share.letters.DeadLetters;
+import io.barnabas.protocol.ErrorCode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import static io.barnabas.broker.share.partition.Acknowledgement.ACCEPT;
 import static io.barnabas.broker.share.partition.Acknowledgement.REJECT;
 import static io.barnabas.broker.share.partition.Acknowledgement.RELEASE;
@@ -8,17 +20,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.barnabas.broker.coordinator.share.StateBatch;
-import io.barnabas.broker.share.letters.DeadLetters;
-import io.barnabas.protocol.ErrorCode;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A share partition on a real log. The test decides when and how each write of its state ends. */
 class SharePartitionTest {
@@ -64,7 +65,9 @@ class SharePartitionTest {
         rig.produce(10).load(0);
         rig.fetch("a", 10);
         var failed = rig.acknowledge("a", 0, 9, ACCEPT);
-        assertEquals(ErrorCode.INVALID_RECORD_STATE, rig.acknowledge("a", 0, 9, ACCEPT).getNow(null));
+        assertEquals(
+                ErrorCode.INVALID_RECORD_STATE,
+                rig.acknowledge("a", 0, 9, ACCEPT).getNow(null));
         rig.endWrite(ErrorCode.COORDINATOR_NOT_AVAILABLE);
         assertEquals(ErrorCode.COORDINATOR_NOT_AVAILABLE, failed.getNow(null));
         assertEquals("", rig.fetch("b", 10));
@@ -191,7 +194,9 @@ class SharePartitionTest {
         rig.fetch("a", 10);
         var rejected = rig.acknowledge("a", 0, 9, REJECT);
         assertNull(rig.letters);
-        assertEquals(List.of(stored(0, 9, StateBatch.ARCHIVING, 1)), rig.endWrite(ErrorCode.NONE).batches());
+        assertEquals(
+                List.of(stored(0, 9, StateBatch.ARCHIVING, 1)),
+                rig.endWrite(ErrorCode.NONE).batches());
         assertEquals(ErrorCode.NONE, rejected.getNow(null));
         assertEquals(List.of(new DeadLetters.Range(0, 9, 1, DeadLetters.Cause.REJECTED)), rig.letters);
         assertTrue(rig.writes.isEmpty());

@@ -1,7 +1,15 @@
 package io.barnabas.broker.share.partition;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.coordinator.share.StateBatch;
@@ -25,16 +33,9 @@ import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.LogStoreConfig;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 /** One share partition on a real log, with a clock, a share coordinator and threads that the test runs by hand. */
 final class ShareRig implements AutoCloseable {
@@ -76,7 +77,8 @@ final class ShareRig implements AutoCloseable {
                 return nowMs * 1_000_000;
             }
         };
-        logs = LogStore.open(LogStoreConfig.builder(List.of(logDir), 1, "cluster").build(), new RealDisk(), clock);
+        logs = LogStore.open(
+                LogStoreConfig.builder(List.of(logDir), 1, "cluster").build(), new RealDisk(), clock);
         var telemetry = new Telemetry();
         partitions = new Partitions(TestWorkers.of(logs, tasks::add), logs, telemetry);
         Timer timer = (delayMs, task) -> {
@@ -111,10 +113,7 @@ final class ShareRig implements AutoCloseable {
 
     void lead(int epoch, boolean isLocal) {
         partitions.createOrUpdate(
-                ID,
-                Leadership.ofSingleReplica(isLocal ? 1 : 2, epoch, isLocal),
-                LogConfig.DEFAULTS,
-                1);
+                ID, Leadership.ofSingleReplica(isLocal ? 1 : 2, epoch, isLocal), LogConfig.DEFAULTS, 1);
         run();
     }
 

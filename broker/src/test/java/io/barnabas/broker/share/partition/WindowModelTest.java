@@ -1,19 +1,20 @@
 package io.barnabas.broker.share.partition;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.barnabas.broker.coordinator.share.StateBatch;
-import io.barnabas.broker.share.state.ShareStates.Change;
-import io.barnabas.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+
+import io.barnabas.broker.coordinator.share.StateBatch;
+import io.barnabas.broker.share.state.ShareStates.Change;
+import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Random fetches, acknowledgements, timeouts, failing writes and new leaders, on a {@link Window} and on a model with

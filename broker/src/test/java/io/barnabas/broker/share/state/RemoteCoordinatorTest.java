@@ -48,8 +48,8 @@ class RemoteCoordinatorTest {
         void answer(ErrorCode... errors) {
             var results = Arrays.stream(errors)
                     .map(error -> new DeleteShareGroupStateResponse.DeleteStateResult()
-                            .partitions(
-                                    List.of(new DeleteShareGroupStateResponse.PartitionResult().errorCode(error.code()))))
+                            .partitions(List.of(
+                                    new DeleteShareGroupStateResponse.PartitionResult().errorCode(error.code()))))
                     .toList();
             response.complete(new DeleteShareGroupStateResponse().results(results));
         }
@@ -73,7 +73,8 @@ class RemoteCoordinatorTest {
         assertEquals(
                 List.of("g 2", "other 1"),
                 sent.subList(4, sent.size()).stream()
-                        .map(each -> each.request().groupId() + " " + each.request().topics().size())
+                        .map(each -> each.request().groupId() + " "
+                                + each.request().topics().size())
                         .toList());
         sent.get(4).answer(ErrorCode.NOT_COORDINATOR, ErrorCode.NONE);
         assertEquals(Map.of(0, ErrorCode.NONE, 4, ErrorCode.NOT_COORDINATOR, 6, ErrorCode.NONE), answers);

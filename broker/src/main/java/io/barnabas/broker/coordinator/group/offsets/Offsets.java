@@ -54,8 +54,7 @@ public final class Offsets {
         var group = groups.find(request.groupId());
         var error = group == null
                 ? checkMissing(caller, request)
-                : group.checkCommit(
-                        new Commit(request, caller.apiVersion() >= FIRST_VERSION_WITH_EPOCHS, false, fits));
+                : group.checkCommit(new Commit(request, caller.apiVersion() >= FIRST_VERSION_WITH_EPOCHS, false, fits));
         if (error != ErrorCode.NONE) {
             builder.reply(pending, refused(request, error));
             return;

@@ -92,7 +92,8 @@ final class Initializations {
                     "The list of the group's partitions takes " + record.sizeBytes() + " bytes, but the limit is "
                             + limit + " (half of message.max.bytes).");
         }
-        var noRoom = config.refusalOf(stored.heapBytes(group.id()) - group.stored().heapBytes(group.id()));
+        var noRoom =
+                config.refusalOf(stored.heapBytes(group.id()) - group.stored().heapBytes(group.id()));
         if (noRoom != null) {
             return noRoom;
         }

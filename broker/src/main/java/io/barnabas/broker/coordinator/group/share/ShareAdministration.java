@@ -49,8 +49,7 @@ final class ShareAdministration {
      * Returns the group, if it may be changed now. Otherwise returns null, and the request is refused, or runs {@code
      * again} when it has its turn.
      */
-    private ShareGroup admit(
-            String id, Consumer<DecisionBuilder> again, Consumer<Refusal> refuse) {
+    private ShareGroup admit(String id, Consumer<DecisionBuilder> again, Consumer<Refusal> refuse) {
         var found = parts.groups().find(id);
         if (!(found instanceof ShareGroup group)) {
             refuse.accept(ShareDescriptions.notFound(id, found));

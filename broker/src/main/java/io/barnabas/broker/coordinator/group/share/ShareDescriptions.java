@@ -16,7 +16,8 @@ final class ShareDescriptions {
     /** Says that an id has no share group. {@code found} is the group that has the id, or null. */
     static Refusal notFound(String id, Group found) {
         return new Refusal(
-                ErrorCode.GROUP_ID_NOT_FOUND, "Group " + id + (found == null ? " not found." : " is not a share group."));
+                ErrorCode.GROUP_ID_NOT_FOUND,
+                "Group " + id + (found == null ? " not found." : " is not a share group."));
     }
 
     static DescribedGroup describe(String id, Group found, Topics topics) {

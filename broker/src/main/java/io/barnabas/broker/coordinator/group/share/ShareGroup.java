@@ -78,7 +78,9 @@ final class ShareGroup implements Group {
         var after = change.apply(before == null ? ShareMember.unknown(memberId) : before);
         members.put(memberId, after);
         grow(after.heapBytes(id) - (before == null ? 0 : before.heapBytes(id)));
-        resubscribe(before == null ? Set.of() : before.profile().topics(), after.profile().topics());
+        resubscribe(
+                before == null ? Set.of() : before.profile().topics(),
+                after.profile().topics());
         stateCount.move(Count.SHARE_STABLE);
     }
 

@@ -147,13 +147,17 @@ final class ShareHeartbeats {
         var pace = config.pace().apply(group.id());
         group.startSession(before.id(), pace.sessionTimeoutMs(), builder);
         boolean resubscribed = request.subscribedTopicNames() != null
-                && !group.member(before.id()).profile().topics().equals(before.profile().topics());
+                && !group.member(before.id())
+                        .profile()
+                        .topics()
+                        .equals(before.profile().topics());
         if (isNew) {
             rebalances.begin(group, topics, Cause.MEMBER_JOINED, "new member " + before.id(), builder);
         } else if (resubscribed) {
             rebalances.begin(group, topics, Cause.SUBSCRIPTION_CHANGED, "member " + before.id(), builder);
         }
-        var missing = group.checkedVersion() == topics.changeVersion() ? List.<Start>of() : catchUp(group, topics, builder);
+        var missing =
+                group.checkedVersion() == topics.changeVersion() ? List.<Start>of() : catchUp(group, topics, builder);
         if (group.targetEpoch() < group.generation() && ShareRebalances.waitMs(group, pace, builder.epochMs()) == 0) {
             rebalances.assign(group, topics, builder);
         }
@@ -170,8 +174,7 @@ final class ShareHeartbeats {
                 .memberId(after.id())
                 .memberEpoch(after.epoch())
                 .heartbeatIntervalMs(intervalMs(group, topics, pace, builder));
-        if (request.subscribedTopicNames() != null
-                || !after.assigned().equals(before.assigned())) {
+        if (request.subscribedTopicNames() != null || !after.assigned().equals(before.assigned())) {
             response.assignment(assignment(after));
         }
         return response;

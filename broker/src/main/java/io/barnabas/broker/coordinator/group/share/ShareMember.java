@@ -46,7 +46,8 @@ record ShareMember(
 
     /** The names of the member's four timers contain the id of its group. */
     long heapBytes(String groupId) {
-        long bytes = Member.OBJECT_BYTES + 4L * groupId.length() + profile.clientId().length();
+        long bytes =
+                Member.OBJECT_BYTES + 4L * groupId.length() + profile.clientId().length();
         bytes += profile.rackId() == null ? 0 : profile.rackId().length();
         for (String topic : profile.topics()) {
             bytes += MemberProfile.TOPIC_BYTES + topic.length();

@@ -81,7 +81,8 @@ public final class ShareProtocol implements GroupProtocol {
     public void onAlarm(Alarm alarm, DecisionBuilder builder) {
         if (alarm instanceof Alarm.MemberOverdue overdue
                 && parts.groups().find(overdue.groupId()) instanceof ShareGroup group) {
-            String detail = "member " + overdue.memberId() + ": " + overdue.what().text();
+            String detail =
+                    "member " + overdue.memberId() + ": " + overdue.what().text();
             rebalances.remove(group, overdue.memberId(), Cause.MEMBER_TIMED_OUT, detail, builder);
         } else if (alarm instanceof SweepDue) {
             var topics = parts.topics().get();

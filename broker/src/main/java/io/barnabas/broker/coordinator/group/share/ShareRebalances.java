@@ -49,8 +49,8 @@ final class ShareRebalances {
     void remove(ShareGroup group, String memberId, Cause cause, String detail, DecisionBuilder builder) {
         parts.writer().write(ShareRecords.memberGone(group.id(), memberId), builder);
         raiseEpoch(group, parts.topics().get(), builder);
-        builder.effect(
-                group.notice(cause == Cause.MEMBER_LEFT ? Notice.Kind.MEMBER_LEFT : Notice.Kind.MEMBER_EXPIRED, detail));
+        builder.effect(group.notice(
+                cause == Cause.MEMBER_LEFT ? Notice.Kind.MEMBER_LEFT : Notice.Kind.MEMBER_EXPIRED, detail));
         if (group.isEmpty()) {
             parts.writer().write(List.of(ShareRecords.targetEpoch(group.id(), group.generation(), 0)), builder);
             builder.effect(group.notice(Notice.Kind.EMPTIED, cause, group.settledSize(), "all members are gone"));

@@ -1,5 +1,8 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.ClassicGroup;
 import io.barnabas.broker.coordinator.group.state.Group;
@@ -9,8 +12,6 @@ import io.barnabas.broker.coordinator.group.streams.topology.Layout;
 import io.barnabas.broker.coordinator.group.streams.topology.Topology;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
 
 /**
  * Finds the group and the member of a heartbeat that does not leave, and decides whether it is accepted. It changes
@@ -70,7 +71,8 @@ final class Admission {
     /** Whether a static member returns. One that was fenced and joins again under its member id has never left. */
     boolean returns() {
         var former = joins ? group.staticMember(request.instanceId()) : null;
-        return former != null && (former.progress().epoch() == Progress.AWAY || !former.id().equals(request.memberId()));
+        return former != null
+                && (former.progress().epoch() == Progress.AWAY || !former.id().equals(request.memberId()));
     }
 
     private Refusal findJoining() {
@@ -137,7 +139,8 @@ final class Admission {
 
     static Refusal unknownMember(String groupId, String memberId) {
         return new Refusal(
-                ErrorCode.UNKNOWN_MEMBER_ID, "Member " + memberId + " is not in group '" + groupId + "'. Join it again.");
+                ErrorCode.UNKNOWN_MEMBER_ID,
+                "Member " + memberId + " is not in group '" + groupId + "'. Join it again.");
     }
 
     private Refusal findTopology() {
@@ -160,7 +163,9 @@ final class Admission {
         var before = known == null ? Profile.NONE : known.profile();
         boolean isFirst = group.topology() == null;
         int recordBytes = Math.max(
-                profile.equals(before) ? 0 : records.profile(request.memberId(), profile).sizeBytes(),
+                profile.equals(before)
+                        ? 0
+                        : records.profile(request.memberId(), profile).sizeBytes(),
                 isFirst ? records.topology(topology).sizeBytes() : 0);
         if (recordBytes > parts.config().maxRecordBytes()) {
             return new Refusal(ErrorCode.INVALID_REQUEST, overLimit("The member or its topology", recordBytes));
@@ -209,7 +214,9 @@ final class Admission {
 
     /** An upper bound of the record of a member that has all tasks. */
     private long largestRecordBytes() {
-        long bytes = new StreamsRecords(group.id()).progress(request.memberId(), Progress.NONE).sizeBytes();
+        long bytes = new StreamsRecords(group.id())
+                .progress(request.memberId(), Progress.NONE)
+                .sizeBytes();
         for (String id : layout.taskCounts().keySet()) {
             bytes += LISTS_PER_RECORD * (id.getBytes(StandardCharsets.UTF_8).length + 2L * Long.BYTES);
         }

@@ -1,5 +1,9 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.protocol.ErrorCode;
@@ -9,9 +13,6 @@ import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest.TopologyDescriptionNode;
 import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Keeps the description of each group's topology (KIP-1331) in memory, beside the group. It vanishes with the group, and
@@ -48,7 +49,8 @@ final class DescriptionStore {
             return Admission.unknownMember(request.groupId(), request.memberId());
         } else if (group.topology() == null || group.topology().epoch() != request.topologyEpoch()) {
             return new Refusal(
-                    ErrorCode.INVALID_REQUEST, "The group's topology does not have epoch " + request.topologyEpoch() + ".");
+                    ErrorCode.INVALID_REQUEST,
+                    "The group's topology does not have epoch " + request.topologyEpoch() + ".");
         }
         var description = request.topologyDescription();
         var nodes = new ArrayList<TopologyDescriptionNode>();

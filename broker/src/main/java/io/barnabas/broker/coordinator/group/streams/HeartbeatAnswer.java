@@ -1,5 +1,11 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.streams.tasks.Role;
@@ -13,11 +19,6 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse.Endpoint;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse.EndpointToPartitions;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse.TaskIds;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse.TopicPartition;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
 /** Builds the response to an accepted heartbeat from the group as the heartbeat has left it. Used once. */
 final class HeartbeatAnswer {

@@ -1,13 +1,14 @@
 package io.barnabas.broker.coordinator.group.streams;
 
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
-import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskIds;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+
+import io.barnabas.broker.coordinator.group.streams.tasks.Role;
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskIds;
 
 /** The tasks that a member says it runs. A heartbeat leaves them out if they have not changed. */
 final class OwnedTasks {
@@ -25,14 +26,18 @@ final class OwnedTasks {
     /** Whether the member may still run a task that it must give up, in another role than the one it may keep. */
     boolean mayInclude(Map<Task, Role> revoking, Map<Task, Role> assigned) {
         return !areKnown()
-                || find((task, role) -> revoking.containsKey(task) && assigned.get(task) != role).isPresent();
+                || find((task, role) -> revoking.containsKey(task) && assigned.get(task) != role)
+                        .isPresent();
     }
 
     /** Whether the member says that it runs anything else than exactly these tasks. */
     boolean differFrom(Map<Task, Role> tasks) {
         return areKnown()
                 && (!areWithin(tasks)
-                        || tasks.size() != count(request.activeTasks()) + count(request.standbyTasks()) + count(request.warmupTasks()));
+                        || tasks.size()
+                                != count(request.activeTasks())
+                                        + count(request.standbyTasks())
+                                        + count(request.warmupTasks()));
     }
 
     private static int count(List<TaskIds> owned) {

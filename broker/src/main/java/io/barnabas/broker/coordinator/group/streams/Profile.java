@@ -1,15 +1,16 @@
 package io.barnabas.broker.coordinator.group.streams;
 
-import io.barnabas.broker.coordinator.group.state.Caller;
-import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue;
-import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue.Endpoint;
-import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue.KeyValue;
-import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+
+import io.barnabas.broker.coordinator.group.state.Caller;
+import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue;
+import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue.Endpoint;
+import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataValue.KeyValue;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 
 /**
  * What a member has said about itself.
@@ -55,9 +56,8 @@ record Profile(
                 .topologyEpoch(topologyEpoch)
                 .processId(processId)
                 .userEndpoint(endpoint);
-        new TreeMap<>(tags)
-                .forEach((key, text) ->
-                        value.clientTags().add(new KeyValue().key(key).value(text)));
+        new TreeMap<>(tags).forEach((key, text) -> value.clientTags()
+                .add(new KeyValue().key(key).value(text)));
         return value;
     }
 

@@ -1,13 +1,14 @@
 package io.barnabas.broker.coordinator.group.streams;
 
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue;
-import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue.TaskIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+
+import io.barnabas.broker.coordinator.group.streams.tasks.Role;
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue;
+import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue.TaskIds;
 
 /**
  * How far a member has come on its way to its target assignment. The maps never change.
@@ -45,7 +46,10 @@ record Progress(
         }
 
         static Stage of(byte code) {
-            return Stream.of(values()).filter(stage -> stage.code == code).findAny().orElse(UNKNOWN);
+            return Stream.of(values())
+                    .filter(stage -> stage.code == code)
+                    .findAny()
+                    .orElse(UNKNOWN);
         }
     }
 

@@ -1,13 +1,14 @@
 package io.barnabas.broker.coordinator.group.streams;
 
-import io.barnabas.broker.coordinator.group.state.Refusal;
-import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
-import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.Subtopology;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+
+import io.barnabas.broker.coordinator.group.state.Refusal;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.Subtopology;
 
 /** Checks a StreamsGroupHeartbeat as far as that is possible without the group's state. Stateless. */
 public final class StreamsChecks {

@@ -1,9 +1,10 @@
 package io.barnabas.broker.coordinator.group.streams;
 
-import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+
+import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
 
 /**
  * The broker's settings for streams groups.

@@ -1,5 +1,10 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
 import io.barnabas.broker.coordinator.group.streams.tasks.Role;
 import io.barnabas.broker.coordinator.group.streams.tasks.StickyAssignor;
 import io.barnabas.broker.coordinator.group.streams.tasks.Task;
@@ -15,10 +20,6 @@ import io.barnabas.protocol.message.StreamsGroupDescribeResponse.Subtopology;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.TaskIds;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.TaskOffset;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.TopicInfo;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 
 /** Describes a streams group for StreamsGroupDescribe. Stateless. */
 final class StreamsDescription {
@@ -45,9 +46,11 @@ final class StreamsDescription {
                 .subtopologies(topology.subtopologies().stream()
                         .map(one -> new Subtopology()
                                 .subtopologyId(one.subtopologyId())
-                                .sourceTopics(one.sourceTopics().stream().sorted().toList())
-                                .repartitionSinkTopics(
-                                        one.repartitionSinkTopics().stream().sorted().toList())
+                                .sourceTopics(
+                                        one.sourceTopics().stream().sorted().toList())
+                                .repartitionSinkTopics(one.repartitionSinkTopics().stream()
+                                        .sorted()
+                                        .toList())
                                 .stateChangelogTopics(topics(one.stateChangelogTopics(), counts))
                                 .repartitionSourceTopics(topics(one.repartitionSourceTopics(), counts)))
                         .sorted(Comparator.comparing(Subtopology::subtopologyId))

@@ -1,5 +1,16 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.group.state.Alarm;
@@ -12,16 +23,6 @@ import io.barnabas.broker.coordinator.group.streams.tasks.Task;
 import io.barnabas.broker.coordinator.group.streams.topology.Topology;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * A streams group as its records describe it. Records may come in any order, because compaction removes some: until the
@@ -225,8 +226,10 @@ final class StreamsGroup implements Group {
     /** Whether no other member stands in the way of giving this one a task in this role. */
     boolean isFreeFor(StreamsMember member, Task task, Role role) {
         for (var other : holders.getOrDefault(task, List.of())) {
-            boolean sameProcess = other.profile().processId().equals(member.profile().processId());
-            boolean inTheWay = sameProcess || (role == Role.ACTIVE && other.progress().runs(task));
+            boolean sameProcess =
+                    other.profile().processId().equals(member.profile().processId());
+            boolean inTheWay =
+                    sameProcess || (role == Role.ACTIVE && other.progress().runs(task));
             if (inTheWay && !other.id().equals(member.id())) {
                 return false;
             }

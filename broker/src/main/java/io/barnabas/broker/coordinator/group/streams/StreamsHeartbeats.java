@@ -1,5 +1,11 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.records.GroupRecords;
@@ -13,11 +19,6 @@ import io.barnabas.broker.coordinator.group.streams.tasks.Task;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Handles the heartbeats with which members join and stay. An accepted heartbeat updates the member, the group epoch,
@@ -60,7 +61,9 @@ final class StreamsHeartbeats {
         var answer = new HeartbeatAnswer(group, member, settings);
         boolean tasksChanged = !member.progress().assigned().equals(tasksBefore);
         // After a lost response, a client reports its tasks. Nothing else shows that it has missed new ones.
-        if (tasksChanged || request.memberEpoch() == 0 || owned.differFrom(member.progress().assigned())) {
+        if (tasksChanged
+                || request.memberEpoch() == 0
+                || owned.differFrom(member.progress().assigned())) {
             answer.addTasks();
         }
         var endpoint = member.profile().endpoint();
@@ -139,8 +142,8 @@ final class StreamsHeartbeats {
         boolean changed = request.instanceId() == null
                 ? !admission.profile.equals(known.profile())
                 : admission.profile.differsForAssignor(known.profile());
-        boolean takesOthersId = !known.id().equals(request.memberId())
-                && admission.group.member(request.memberId()) != null;
+        boolean takesOthersId =
+                !known.id().equals(request.memberId()) && admission.group.member(request.memberId()) != null;
         return changed || takesOthersId || !settings.recorded().equals(recorded.lastAssignmentConfigs())
                 ? Cause.SUBSCRIPTION_CHANGED
                 : null;

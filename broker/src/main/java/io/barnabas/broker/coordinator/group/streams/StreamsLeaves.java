@@ -1,5 +1,8 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.state.Alarm;
 import io.barnabas.broker.coordinator.group.state.Cause;
@@ -7,8 +10,6 @@ import io.barnabas.broker.coordinator.group.state.Notice;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Removes members of streams groups that leave or are late. */
 final class StreamsLeaves {
@@ -33,7 +34,8 @@ final class StreamsLeaves {
             return StreamsProtocol.refused(refusal);
         }
         if (request.memberEpoch() == Progress.AWAY) {
-            var away = new StreamsRecords(group.id()).progress(member.id(), member.progress().away());
+            var away = new StreamsRecords(group.id())
+                    .progress(member.id(), member.progress().away());
             parts.writer().write(List.of(away), builder);
             member.timers().endRevocation();
             builder.effect(group.notice(Notice.Kind.MEMBER_LEFT, member.text() + ", but will return"));

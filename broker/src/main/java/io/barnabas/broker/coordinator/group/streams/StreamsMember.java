@@ -1,14 +1,15 @@
 package io.barnabas.broker.coordinator.group.streams;
 
-import io.barnabas.broker.coordinator.group.state.MemberTimers;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
-import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+
+import io.barnabas.broker.coordinator.group.state.MemberTimers;
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
+import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskOffset;
 
 /** A member of a streams group. Only its group changes its profile and its progress. */
 final class StreamsMember {

@@ -1,5 +1,8 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.List;
+import java.util.function.Consumer;
+
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.DecisionBuilder;
@@ -19,8 +22,6 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateResponse;
-import java.util.List;
-import java.util.function.Consumer;
 
 /** The entry to the streams groups (KIP-1071) of a shard. */
 public final class StreamsProtocol implements GroupProtocol {
@@ -60,7 +61,10 @@ public final class StreamsProtocol implements GroupProtocol {
         group.memory().settledSize = group.size();
         if (group.state() != StreamsState.STABLE) {
             StreamsRebalances.begun(
-                    group, Cause.COORDINATOR_LOADED, "the group was not stable when the coordinator was loaded", builder);
+                    group,
+                    Cause.COORDINATOR_LOADED,
+                    "the group was not stable when the coordinator was loaded",
+                    builder);
         }
     }
 
@@ -88,7 +92,9 @@ public final class StreamsProtocol implements GroupProtocol {
                 request.memberEpoch() < 0
                         ? leaves.leave(request, builder)
                         : heartbeats.heartbeat(caller, request, missingTopics, builder));
-        long bytes = builder.records().stream().mapToLong(CoordinatorRecord::sizeBytes).sum();
+        long bytes = builder.records().stream()
+                .mapToLong(CoordinatorRecord::sizeBytes)
+                .sum();
         if (bytes > parts.config().maxRecordBytes()) {
             // Each record fits into a batch, but the targets of all members together need not.
             builder.allowSplit();
@@ -103,7 +109,8 @@ public final class StreamsProtocol implements GroupProtocol {
     }
 
     /** Handles a StreamsGroupTopologyDescriptionUpdate. */
-    public Decision updateDescription(Moment now, StreamsGroupTopologyDescriptionUpdateRequest request, Pending pending) {
+    public Decision updateDescription(
+            Moment now, StreamsGroupTopologyDescriptionUpdateRequest request, Pending pending) {
         var response = new StreamsGroupTopologyDescriptionUpdateResponse();
         var refusal = descriptions.update(request);
         if (refusal != null) {

@@ -1,5 +1,11 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.group.streams.tasks.Role;
 import io.barnabas.broker.coordinator.group.streams.tasks.Task;
@@ -15,11 +21,6 @@ import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMetadataKey;
 import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMetadataValue;
 import io.barnabas.protocol.coordinator.StreamsGroupTopologyKey;
 import io.barnabas.protocol.wire.ApiMessage;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
 /** Creates the records of one streams group in Kafka's format. Tombstones come in an order that Kafka can replay. */
 record StreamsRecords(String groupId) {

@@ -1,5 +1,9 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.group.streams.tasks.Role;
@@ -19,9 +23,6 @@ import io.barnabas.protocol.coordinator.StreamsGroupTargetAssignmentMetadataValu
 import io.barnabas.protocol.coordinator.StreamsGroupTopologyKey;
 import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue;
 import io.barnabas.protocol.wire.ApiMessage;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
 /** Applies the records of streams groups. Any record creates its group, and a tombstone of an unknown one is ignored. */
 final class StreamsReplay {

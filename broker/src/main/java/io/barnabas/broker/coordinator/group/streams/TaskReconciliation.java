@@ -1,10 +1,11 @@
 package io.barnabas.broker.coordinator.group.streams;
 
+import java.util.HashMap;
+import java.util.Map;
+
 import io.barnabas.broker.coordinator.group.streams.Progress.Stage;
 import io.barnabas.broker.coordinator.group.streams.tasks.Role;
 import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Moves a member one step towards its target assignment. It first gives up tasks, and then gets those that no other
@@ -54,7 +55,8 @@ final class TaskReconciliation {
         var since = new HashMap<Task, Integer>();
         Role.ACTIVE.in(revoking).forEach(task -> since.put(task, now.since().get(task)));
         for (var task : Role.ACTIVE.in(assigned)) {
-            since.put(task, now.assigned().get(task) == Role.ACTIVE ? now.since().get(task) : epoch);
+            since.put(
+                    task, now.assigned().get(task) == Role.ACTIVE ? now.since().get(task) : epoch);
         }
         return new Progress(epoch, now.epoch(), stage, assigned, revoking, since);
     }

@@ -1,8 +1,5 @@
 package io.barnabas.broker.coordinator.group.share;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -14,6 +11,9 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.coordinator.group.assignor.MemberSpec;
 import io.barnabas.protocol.Uuid;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ShareAssignorTest {
     private static final Uuid FIRST = new Uuid(1, 1);
@@ -50,7 +50,8 @@ class ShareAssignorTest {
                     after.values().stream()
                             .filter(own -> own.getOrDefault(topic, Set.of()).contains(partition))
                             .count())));
-            var sizes = after.values().stream().mapToInt(ShareAssignorTest::size).summaryStatistics();
+            var sizes =
+                    after.values().stream().mapToInt(ShareAssignorTest::size).summaryStatistics();
             assertEquals((long) sharing * size(assignable), sizes.getSum());
             assertTrue(sizes.getMin() >= 1 && sizes.getMax() - sizes.getMin() <= 1, after.toString());
             before = ShareAssignor.assign(members(count, after), assignable);

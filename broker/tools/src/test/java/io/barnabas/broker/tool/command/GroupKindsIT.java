@@ -178,7 +178,9 @@ class GroupKindsIT {
             assertEquals(List.of(), holders(client, new NodeReportRequest()), "as an older node asks");
             assertEquals(
                     List.of("one"),
-                    holders(client, new NodeReportRequest().groupId("hidden-group").includeSharePartitions(true)));
+                    holders(
+                            client,
+                            new NodeReportRequest().groupId("hidden-group").includeSharePartitions(true)));
 
             run("acl deny ANONYMOUS describe group:hidden-group");
             await().atMost(Running.PATIENCE).until(() -> holders(client, all), List.of("other")::equals);

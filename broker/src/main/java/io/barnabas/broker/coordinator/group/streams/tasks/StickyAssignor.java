@@ -198,7 +198,9 @@ public final class StickyAssignor {
 
     /** Each member that has the task's state, followed by the least loaded member of its process. */
     private List<Seat> nearState(Task task) {
-        return withState(task).stream().flatMap(seat -> Stream.of(seat, seat.instance.seats.first())).toList();
+        return withState(task).stream()
+                .flatMap(seat -> Stream.of(seat, seat.instance.seats.first()))
+                .toList();
     }
 
     private static <T> T first(Collection<T> candidates, Predicate<T> test) {

@@ -1,11 +1,12 @@
 package io.barnabas.broker.coordinator.group.streams.topology;
 
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.broker.coordinator.group.topics.Topics;
-import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+
+import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.broker.coordinator.group.topics.Topics;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 
 /**
  * What follows from a topology and the cluster's topics.

@@ -1,11 +1,5 @@
 package io.barnabas.broker.coordinator.group.streams.topology;
 
-import io.barnabas.broker.coordinator.group.topics.Topics;
-import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.CopartitionGroup;
-import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.Subtopology;
-import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.TopicInfo;
-import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
-import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,6 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+
+import io.barnabas.broker.coordinator.group.topics.Topics;
+import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.CopartitionGroup;
+import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.Subtopology;
+import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.TopicInfo;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
+import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 
 /** Derives the numbers of tasks and of partitions of internal topics from those of the source topics. Used once. */
 final class PartitionCounts {
@@ -92,14 +93,16 @@ final class PartitionCounts {
             waiting.removeIf(this::countSinks);
         }
         if (!waiting.isEmpty()) {
-            return "The partition counts of the repartition topics " + some(waiting.get(0).repartitionSinkTopics())
+            return "The partition counts of the repartition topics "
+                    + some(waiting.get(0).repartitionSinkTopics())
                     + " follow from no source topic. The topology may have a loop.";
         }
         var unwritten = new TreeSet<>(repartitionTopics);
         unwritten.removeAll(wanted.keySet());
         return unwritten.isEmpty()
                 ? null
-                : "The repartition topics " + some(unwritten) + " have no partition count, and no subtopology writes them.";
+                : "The repartition topics " + some(unwritten)
+                        + " have no partition count, and no subtopology writes them.";
     }
 
     /** Returns whether all repartition topics that a subtopology writes have a count now. */
@@ -119,9 +122,11 @@ final class PartitionCounts {
     /** Gives the repartition topics of a join the same count. Returns why that is impossible; else null. */
     private String copartition(Subtopology subtopology, CopartitionGroup group) {
         var names = new HashSet<String>();
-        group.sourceTopics().forEach(index -> names.add(subtopology.sourceTopics().get(index)));
+        group.sourceTopics()
+                .forEach(index -> names.add(subtopology.sourceTopics().get(index)));
         group.repartitionSourceTopics()
-                .forEach(index -> names.add(subtopology.repartitionSourceTopics().get(index).name()));
+                .forEach(index -> names.add(
+                        subtopology.repartitionSourceTopics().get(index).name()));
         var internal = new TreeMap<String, Integer>();
         var external = new TreeMap<String, Integer>();
         names.forEach(name -> (repartitionTopics.contains(name) ? internal : external).put(name, countOf(name)));
@@ -147,7 +152,9 @@ final class PartitionCounts {
      * if they differ; then only those of the join count here.
      */
     private Collection<String> fixedFor(Set<String> joined) {
-        return fixedAgree ? List.of(fixed.iterator().next()) : joined.stream().filter(fixed::contains).toList();
+        return fixedAgree
+                ? List.of(fixed.iterator().next())
+                : joined.stream().filter(fixed::contains).toList();
     }
 
     private Layout compareWithCluster(Map<String, Integer> taskCounts) {
@@ -182,7 +189,9 @@ final class PartitionCounts {
                 .numPartitions(partitions)
                 .replicationFactor(topic.replicationFactor() == 0 ? DEFAULT_REPLICATION : topic.replicationFactor());
         for (var config : topic.topicConfigs()) {
-            creatable.configs().add(new CreatableTopicConfig().name(config.key()).value(config.value()));
+            creatable
+                    .configs()
+                    .add(new CreatableTopicConfig().name(config.key()).value(config.value()));
         }
         return creatable;
     }

@@ -1,5 +1,13 @@
 package io.barnabas.broker.coordinator.group.streams.topology;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
 import io.barnabas.broker.coordinator.group.streams.tasks.Task;
 import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue;
 import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.CopartitionGroup;
@@ -8,13 +16,6 @@ import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.TopicConfig;
 import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue.TopicInfo;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.wire.WireWriter;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /** The subtopologies of an application with the topics that they read and write. It never changes. */
 public final class Topology {

@@ -1,8 +1,5 @@
 package io.barnabas.broker.coordinator.group.streams.tasks;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,7 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks the promises of the assignor on seeded random groups whose members come and go. */
 class StickyAssignorTest {
@@ -42,15 +43,27 @@ class StickyAssignorTest {
     }
 
     private static void checkCopies(
-            Map<String, Map<Task, Role>> next, Map<String, String> processes, List<Task> tasks, int standbys, String where) {
+            Map<String, Map<Task, Role>> next,
+            Map<String, String> processes,
+            List<Task> tasks,
+            int standbys,
+            String where) {
         int possible = Math.min(standbys, new HashSet<>(processes.values()).size() - 1);
         for (var task : tasks) {
             var holders = next.keySet().stream()
                     .filter(member -> next.get(member).containsKey(task))
                     .toList();
             assertEquals(1 + (isStateful(task) ? possible : 0), holders.size(), where);
-            assertEquals(holders.size(), holders.stream().map(processes::get).distinct().count(), where);
-            assertEquals(1, holders.stream().filter(member -> next.get(member).get(task) == Role.ACTIVE).count(), where);
+            assertEquals(
+                    holders.size(),
+                    holders.stream().map(processes::get).distinct().count(),
+                    where);
+            assertEquals(
+                    1,
+                    holders.stream()
+                            .filter(member -> next.get(member).get(task) == Role.ACTIVE)
+                            .count(),
+                    where);
         }
     }
 
@@ -76,7 +89,11 @@ class StickyAssignorTest {
     void eachSubtopologyIsSpreadOverTheProcesses() {
         var assignment = assign(Map.of("a", "p", "b", "q"), Map.of(), tasks(4, 4), 0);
         for (var tasks : assignment.values()) {
-            assertEquals(2, tasks.keySet().stream().filter(StickyAssignorTest::isStateful).count());
+            assertEquals(
+                    2,
+                    tasks.keySet().stream()
+                            .filter(StickyAssignorTest::isStateful)
+                            .count());
         }
     }
 
@@ -84,7 +101,10 @@ class StickyAssignorTest {
     void theTasksOfALostProcessGoToTheirStandbys() {
         var tasks = tasks(0, 3);
         var last = Map.of(
-                "a", Map.of(tasks.get(0), Role.ACTIVE), "b", Map.of(tasks.get(1), Role.ACTIVE, tasks.get(2), Role.STANDBY));
+                "a",
+                Map.of(tasks.get(0), Role.ACTIVE),
+                "b",
+                Map.of(tasks.get(1), Role.ACTIVE, tasks.get(2), Role.STANDBY));
         var next = assign(Map.of("a", "p", "b", "q"), last, tasks, 1);
         assertEquals("b", owners(next).get(tasks.get(2)));
     }
