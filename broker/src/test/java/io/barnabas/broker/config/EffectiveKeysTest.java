@@ -32,6 +32,7 @@ class EffectiveKeysTest {
         for (var key : EffectiveKeys.BROKER) {
             assertTrue(ConfigTable.BROKER.contains(key), key);
             if (!isNamedIn(sources, key)
+                    && !isReadForGroups(sources, key)
                     && topicKeys(key).stream().noneMatch(topicKey -> sources.contains('"' + topicKey + '"'))) {
                 idle.add(key);
             }
@@ -62,6 +63,13 @@ class EffectiveKeysTest {
             }
         }
         assertEquals(List.of(), refused);
+    }
+
+    /** {@link GroupSettings} finds the default and the range of a group's key from that key's name. */
+    private static boolean isReadForGroups(String sources, String key) {
+        var ofGroup = key.replaceFirst("^group\\.(share|streams)\\.(min\\.|max\\.)?", "$1.");
+        return ConfigTable.GROUP.contains(ofGroup)
+                && (sources.contains("Value(\"" + ofGroup + '"') || sources.contains("list(\"" + ofGroup + '"'));
     }
 
     /** The keys of security and quotas are put together from parts, such as "ssl.keystore." and "type". */
