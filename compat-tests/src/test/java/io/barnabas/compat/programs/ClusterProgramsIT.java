@@ -42,7 +42,7 @@ import static io.barnabas.compat.programs.Program.TOPICS;
  * Runs Apache Kafka's programs on a cluster of three nodes of Apache Kafka and on one of Barnabas, also while a node is
  * stopped. They must print the same. The sessions are written to {@code target/sessions}.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClusterProgramsIT {
     /** This many equal responses in a row show that all brokers know a change. */

@@ -40,7 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Our two console scripts and Kafka's get the same generated input, and must give the same records and exit codes. */
-@Tag("slow")
+@Tag("long")
 class ConsoleScriptsAlikeIT {
     private static final long SEED = Long.getLong("seed", 25);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -171,7 +171,6 @@ class ConsoleScriptsAlikeIT {
     }
 
     @Test
-    @Tag("long")
     void aPartitionWithoutALeader() throws Exception {
         var settings = Map.of("group.initial.rebalance.delay.ms", "0", "offsets.topic.num.partitions", "1");
         try (var cluster = ChildCluster.started(Product.BARNABAS, folder.resolve("cluster"), settings);

@@ -27,7 +27,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * Runs kafka-consumer-groups and kafka-groups with all their options, for classic and for consumer groups. They must
  * print the same for both products.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GroupProgramsIT {
     private static final List<String> PROTOCOLS = List.of("classic", "consumer");

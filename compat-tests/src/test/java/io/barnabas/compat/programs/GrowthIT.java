@@ -40,7 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * A cluster grows from one node to three and then to five, with the commands of docs/cluster.md. Meanwhile, a producer
  * writes and must see no error.
  */
-@Tag("slow")
+@Tag("long")
 class GrowthIT {
     private static final int CONTROLLERS = 3;
 
