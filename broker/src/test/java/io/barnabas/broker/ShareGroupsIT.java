@@ -30,6 +30,7 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -97,11 +98,7 @@ class ShareGroupsIT {
     }
 
     private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, "The condition did not come true");
-            Thread.sleep(10);
-        }
+        Awaitility.await().pollInSameThread().atMost(1, TimeUnit.MINUTES).until(condition);
     }
 
     private static void joinUntilAssigned(String group, String topic, int partitions) throws Exception {

@@ -17,12 +17,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The offsets of a share group whose coordinators and partitions are on different brokers. */
 @Tag("slow")
@@ -77,10 +77,6 @@ class ShareOffsetsClusterIT {
 
     /** A new leader may not know its high watermark yet. */
     private static void awaitLags(Admin admin, List<Long> expected) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        for (var lags = lags(admin); !lags.equals(expected); lags = lags(admin)) {
-            assertTrue(System.nanoTime() < deadline, "The lags are " + lags);
-            Thread.sleep(20);
-        }
+        Awaitility.await().pollInSameThread().atMost(1, TimeUnit.MINUTES).until(() -> lags(admin), expected::equals);
     }
 }

@@ -31,7 +31,7 @@ final class ShareFetcher extends SimulatedClient {
     private static final int OPENS = 0;
     private static final int CLOSES = -1;
     private static final long MAX_PAUSE_MS = 200;
-    /** Longer than some locks last. */
+    /** A member may stall for longer than its locks last, so that some of them expire. */
     private static final long MAX_STALL_MS = 3_000;
     /** Any other error of a partition makes the Java client's {@code poll} throw. */
     private static final Set<ErrorCode> RETRIED = EnumSet.of(

@@ -141,7 +141,7 @@ final class NewLogs {
         while (!untried.isEmpty()) {
             var directory = turns.takeBest(untried, order);
             try {
-                // It may have failed during the wait.
+                // The directory may have gone offline while this thread waited for its turn.
                 directory.ensureOnline();
                 return createIn(directory, partition, logConfig);
             } catch (StorageException e) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes letters batch by batch, and repeats a batch while its failure may pass. Only a few batches are in memory at a
- * time: one that has to wait is packed again later.
+ * Writes dead letters batch by batch, and retries a batch after a retriable error. Only a few batches are in memory at
+ * a time: one that has to wait is built again later.
  */
 public final class LetterWriter implements DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(LetterWriter.class);

@@ -103,7 +103,7 @@ public final class ShareSession {
         return entries.size();
     }
 
-    /** Counts a request; false if it is not the next one. */
+    /** Moves on to the next session epoch. Returns false if the request has a wrong epoch. */
     synchronized boolean advance(int epoch) {
         if (epoch != nextEpoch) {
             return false;
