@@ -29,6 +29,15 @@ public interface Peers extends AutoCloseable {
     <R extends ApiMessage> CompletionStage<R> send(int nodeId, Lane lane, ApiMessage request, long timeoutMs);
 
     /**
+     * Sends a request on one of several connections of a lane. Responses come in the order of their requests, so a late
+     * one delays only those of its own connection.
+     */
+    default <R extends ApiMessage> CompletionStage<R> send(
+            int nodeId, Lane lane, int connection, ApiMessage request, long timeoutMs) {
+        return send(nodeId, lane, request, timeoutMs);
+    }
+
+    /**
      * Sends a Fetch request on {@link Lane#BULK}. The records of the response may be in the buffer in which they
      * arrived, which is reused when the stage returned by {@code use} is complete. So nobody has to copy them.
      *

@@ -65,7 +65,13 @@ final class SimulatedPeers implements Peers {
 
     @Override
     public <R extends ApiMessage> CompletionStage<R> send(int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
-        return send(new Target(nodeId, lane, 0), request, timeoutMs);
+        return send(nodeId, lane, 0, request, timeoutMs);
+    }
+
+    @Override
+    public <R extends ApiMessage> CompletionStage<R> send(
+            int nodeId, Lane lane, int connection, ApiMessage request, long timeoutMs) {
+        return send(new Target(nodeId, lane, connection), request, timeoutMs);
     }
 
     @SuppressWarnings("unchecked")

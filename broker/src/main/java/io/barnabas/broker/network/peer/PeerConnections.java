@@ -76,9 +76,15 @@ public final class PeerConnections implements Peers {
     }
 
     @Override
-    @SuppressWarnings("unchecked")
     public <R extends ApiMessage> CompletionStage<R> send(int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
-        return (CompletionStage<R>) connection(nodeId, lane, 0).send(request, timeoutMs, null);
+        return send(nodeId, lane, 0, request, timeoutMs);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <R extends ApiMessage> CompletionStage<R> send(
+            int nodeId, Lane lane, int connection, ApiMessage request, long timeoutMs) {
+        return (CompletionStage<R>) connection(nodeId, lane, connection).send(request, timeoutMs, null);
     }
 
     @Override

@@ -143,7 +143,7 @@ public final class ClusterShareStates implements ShareStates {
                                         : StateAnswer.refused(ErrorCode.UNKNOWN_SERVER_ERROR, failure.toString())));
             } else if (leader.leaderId() >= 0) {
                 remotes.computeIfAbsent(leader.leaderId(), id -> new RemoteCoordinator(id, peers, local.commitMs()))
-                        .ask(call, this::answered);
+                        .ask(partition, call, this::answered);
             } else {
                 answered(NO_COORDINATOR);
             }

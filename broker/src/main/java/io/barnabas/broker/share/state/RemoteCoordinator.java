@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -16,10 +18,14 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
- * Sends calls to the share coordinator of one other broker. A call leaves at once while few are under way. Otherwise it
+ * Sends calls to the share coordinator of one other broker. Each partition of the state topic has its own connection,
+ * so that one which cannot commit delays no other. A call leaves at once while few are under way there. Otherwise it
  * waits for the next round, which has one request for each group and kind of call. Any thread.
  */
 final class RemoteCoordinator {
+    /** Partitions share connections only if there are more of them than by default. */
+    private static final int MAX_CONNECTIONS = 50;
+
     private static final int MAX_ROUNDS = 4;
     private static final int MAX_CALLS_PER_ROUND = 1_000;
     /** The coordinator gives up a commit after at most twice its timeout; this is for the way there and back. */
@@ -28,10 +34,18 @@ final class RemoteCoordinator {
     private final int brokerId;
     private final Peers peers;
     private final long timeoutMs;
-    /** Guarded by this object, like {@link #rounds}. */
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final Map<Integer, Line> lines = new ConcurrentHashMap<>();
 
-    private int rounds;
+    /** The calls of one connection. It guards its own fields. */
+    private static final class Line {
+        private final int connection;
+        private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+        private int rounds;
+
+        Line(int connection) {
+            this.connection = connection;
+        }
+    }
 
     private record Waiting(StateCall call, Consumer<StateAnswer> answered) {}
 
@@ -44,22 +58,23 @@ final class RemoteCoordinator {
     }
 
     /** Sends a call. If the broker is out of reach, the answer is COORDINATOR_NOT_AVAILABLE. */
-    void ask(StateCall call, Consumer<StateAnswer> answered) {
-        synchronized (this) {
-            waiting.add(new Waiting(call, answered));
+    void ask(int statePartition, StateCall call, Consumer<StateAnswer> answered) {
+        var line = lines.computeIfAbsent(statePartition % MAX_CONNECTIONS, Line::new);
+        synchronized (line) {
+            line.waiting.add(new Waiting(call, answered));
         }
-        sendRound();
+        sendRound(line);
     }
 
-    private void sendRound() {
+    private void sendRound(Line line) {
         var requests = new LinkedHashMap<Kind, List<Waiting>>();
-        synchronized (this) {
-            if (rounds == MAX_ROUNDS || waiting.isEmpty()) {
+        synchronized (line) {
+            if (line.rounds == MAX_ROUNDS || line.waiting.isEmpty()) {
                 return;
             }
-            rounds++;
-            for (int i = 0; i < MAX_CALLS_PER_ROUND && !waiting.isEmpty(); i++) {
-                var next = waiting.remove();
+            line.rounds++;
+            for (int i = 0; i < MAX_CALLS_PER_ROUND && !line.waiting.isEmpty(); i++) {
+                var next = line.waiting.remove();
                 requests.computeIfAbsent(
                                 new Kind(
                                         next.call().getClass(),
@@ -71,11 +86,11 @@ final class RemoteCoordinator {
         var open = new AtomicInteger(requests.size());
         for (var calls : requests.values()) {
             var request = StateRequests.of(calls.stream().map(Waiting::call).toList());
-            var unused = peers.<ApiMessage>send(brokerId, Lane.SHARE_STATE, request, timeoutMs)
+            var unused = peers.<ApiMessage>send(brokerId, Lane.SHARE_STATE, line.connection, request, timeoutMs)
                     .whenComplete((response, failure) -> {
                         answer(calls, response, failure);
                         if (open.decrementAndGet() == 0) {
-                            endRound();
+                            endRound(line);
                         }
                     });
         }
@@ -94,10 +109,10 @@ final class RemoteCoordinator {
         }
     }
 
-    private void endRound() {
-        synchronized (this) {
-            rounds--;
+    private void endRound(Line line) {
+        synchronized (line) {
+            line.rounds--;
         }
-        sendRound();
+        sendRound(line);
     }
 }

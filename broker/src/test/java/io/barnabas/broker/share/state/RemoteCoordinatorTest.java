@@ -31,11 +31,17 @@ class RemoteCoordinatorTest {
             2,
             new Peers() {
                 @Override
-                @SuppressWarnings("unchecked")
                 public <R extends ApiMessage> CompletionStage<R> send(
                         int nodeId, Lane lane, ApiMessage request, long timeoutMs) {
+                    return send(nodeId, lane, 0, request, timeoutMs);
+                }
+
+                @Override
+                @SuppressWarnings("unchecked")
+                public <R extends ApiMessage> CompletionStage<R> send(
+                        int nodeId, Lane lane, int connection, ApiMessage request, long timeoutMs) {
                     var response = new CompletableFuture<ApiMessage>();
-                    sent.add(new Sent((DeleteShareGroupStateRequest) request, response));
+                    sent.add(new Sent(connection, (DeleteShareGroupStateRequest) request, response));
                     return (CompletionStage<R>) response;
                 }
 
@@ -44,7 +50,7 @@ class RemoteCoordinatorTest {
             },
             5_000);
 
-    private record Sent(DeleteShareGroupStateRequest request, CompletableFuture<ApiMessage> response) {
+    private record Sent(int connection, DeleteShareGroupStateRequest request, CompletableFuture<ApiMessage> response) {
         void answer(ErrorCode... errors) {
             var results = Arrays.stream(errors)
                     .map(error -> new DeleteShareGroupStateResponse.DeleteStateResult()
@@ -56,7 +62,12 @@ class RemoteCoordinatorTest {
     }
 
     private void ask(String group, int partition) {
+        ask(0, group, partition);
+    }
+
+    private void ask(int statePartition, String group, int partition) {
         remote.ask(
+                statePartition,
                 new StateCall.Delete(new ShareKey(group, TOPIC, partition)),
                 answer -> answers.put(partition, answer.error()));
     }
@@ -78,6 +89,19 @@ class RemoteCoordinatorTest {
                         .toList());
         sent.get(4).answer(ErrorCode.NOT_COORDINATOR, ErrorCode.NONE);
         assertEquals(Map.of(0, ErrorCode.NONE, 4, ErrorCode.NOT_COORDINATOR, 6, ErrorCode.NONE), answers);
+    }
+
+    @Test
+    void aStalledStatePartitionHoldsNeitherTheRoundsNorTheConnectionOfAnother() {
+        for (int partition = 0; partition < 6; partition++) {
+            ask(3, "g", partition);
+        }
+
+        ask(49, "g", 6);
+
+        assertEquals(List.of(3, 3, 3, 3, 49), sent.stream().map(Sent::connection).toList());
+        sent.get(4).answer(ErrorCode.NONE);
+        assertEquals(Map.of(6, ErrorCode.NONE), answers);
     }
 
     @Test
