@@ -17,6 +17,9 @@ import io.barnabas.broker.request.ResourceType;
 
 /** All handlers of this package. */
 public final class GroupHandlers {
+    static final String HIDDEN_TOPICS =
+            "The group has described topic(s) that the client is not authorized to describe.";
+
     private GroupHandlers() {}
 
     public static List<Handler<?>> all(

@@ -94,7 +94,7 @@ final class ShareGroupDescribeHandler implements Handler<ShareGroupDescribeReque
 
     private static DescribedGroup hidden(DescribedGroup group) {
         return failed(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-                .errorMessage("The group has described topic(s) that the client is not authorized to describe.");
+                .errorMessage(GroupHandlers.HIDDEN_TOPICS);
     }
 
     private static DescribedGroup failed(String group, ErrorCode error) {

@@ -226,11 +226,6 @@ final class ShareGroup implements Group {
     }
 
     @Override
-    public boolean isEmpty() {
-        return members.isEmpty();
-    }
-
-    @Override
     public boolean isSubscribedTo(String topic) {
         return subscribers.containsKey(topic);
     }

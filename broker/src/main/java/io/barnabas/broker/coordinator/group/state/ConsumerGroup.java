@@ -257,11 +257,6 @@ public final class ConsumerGroup implements Group {
     }
 
     @Override
-    public boolean isEmpty() {
-        return members.isEmpty();
-    }
-
-    @Override
     public boolean isSubscribedTo(String topic) {
         return subscribedTopics.includes(topic);
     }

@@ -32,7 +32,9 @@ public interface Group {
     StateCount stateCount();
 
     /** Whether the group has no members, so that it may be deleted. */
-    boolean isEmpty();
+    default boolean isEmpty() {
+        return size() == 0;
+    }
 
     default Notice notice(Notice.Kind kind, String detail) {
         return notice(kind, null, settledSize(), detail);

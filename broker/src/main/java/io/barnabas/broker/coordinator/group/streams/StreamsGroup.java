@@ -110,11 +110,6 @@ final class StreamsGroup implements Group {
     }
 
     @Override
-    public boolean isEmpty() {
-        return members.isEmpty();
-    }
-
-    @Override
     public boolean isSubscribedTo(String topic) {
         return !isEmpty() && topology != null && topology.readerOf(topic) != null;
     }
