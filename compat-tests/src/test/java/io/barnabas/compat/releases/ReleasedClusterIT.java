@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A cluster of a release is upgraded node by node while clients write and read. No node ends by itself, the clients go on
- * in every step, and nothing is lost or doubled.
+ * in every step, and nothing is lost or doubled. Share and streams groups are refused until the last broker is upgraded.
  */
 @Timeout(value = 1_800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReleasedClusterIT {
@@ -57,6 +58,7 @@ class ReleasedClusterIT {
     @TempDir
     private Path folder;
 
+    private final Set<Integer> upgraded = new HashSet<>();
     private List<Role> roles;
     private List<ChildBroker> nodes = List.of();
     private Admin admin;
@@ -169,6 +171,20 @@ class ReleasedClusterIT {
     private void upgrade(int id) throws Exception {
         node(id).install(null);
         restart(id);
+        upgraded.add(id);
+        checkNewGroupTypes();
+    }
+
+    private void checkNewGroupTypes() throws InterruptedException {
+        var asked = brokers().stream().filter(upgraded::contains).map(this::node).toList();
+        var old = brokers().stream().filter(id -> !upgraded.contains(id)).toList();
+        if (old.isEmpty()) {
+            awaitHealth("share and streams groups are served", () -> NewGroupTypes.areServed(asked));
+        } else {
+            awaitHealth(
+                    "share and streams groups are refused because of the brokers " + old,
+                    () -> NewGroupTypes.areRefused(asked, old));
+        }
     }
 
     private void restart(int id) throws Exception {
