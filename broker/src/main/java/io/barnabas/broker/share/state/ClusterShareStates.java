@@ -150,6 +150,12 @@ public final class ClusterShareStates implements ShareStates {
         }
 
         private void answered(StateAnswer answer) {
+            if (answer.error() == RemoteCoordinator.MAY_STILL_ARRIVE) {
+                // If a repetition succeeded, the group would create new state at once, for the first attempt to delete.
+                result.complete(
+                        toResult.apply(StateAnswer.refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, answer.message())));
+                return;
+            }
             if (!mayPass(answer.error())) {
                 result.complete(toResult.apply(answer));
                 return;

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 import io.barnabas.broker.coordinator.share.StateAnswer;
 import io.barnabas.broker.coordinator.share.StateCall;
 import io.barnabas.broker.peer.Lane;
+import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -23,6 +25,9 @@ import io.barnabas.protocol.wire.ApiMessage;
  * waits for the next round, which has one request for each group and kind of call. Any thread.
  */
 final class RemoteCoordinator {
+    /** The answer to a deletion that was sent and got no response. */
+    static final ErrorCode MAY_STILL_ARRIVE = ErrorCode.REQUEST_TIMED_OUT;
+
     /** Partitions share connections only if there are more of them than by default. */
     private static final int MAX_CONNECTIONS = 50;
 
@@ -57,7 +62,7 @@ final class RemoteCoordinator {
         this.timeoutMs = 2 * commitMs + TRAVEL_MS;
     }
 
-    /** Sends a call. If the broker is out of reach, the answer is COORDINATOR_NOT_AVAILABLE. */
+    /** Sends a call. If the broker is out of reach, the answer is COORDINATOR_NOT_AVAILABLE or MAY_STILL_ARRIVE. */
     void ask(int statePartition, StateCall call, Consumer<StateAnswer> answered) {
         var line = lines.computeIfAbsent(statePartition % MAX_CONNECTIONS, Line::new);
         synchronized (line) {
@@ -102,11 +107,19 @@ final class RemoteCoordinator {
             var why = failure == null
                     ? "Broker " + brokerId + " answered " + answers.size() + " of " + calls.size() + " calls."
                     : failure.getMessage();
-            answers = Collections.nCopies(calls.size(), StateAnswer.refused(ErrorCode.COORDINATOR_NOT_AVAILABLE, why));
+            var error = calls.get(0).call() instanceof StateCall.Delete && mayStillArrive(failure)
+                    ? MAY_STILL_ARRIVE
+                    : ErrorCode.COORDINATOR_NOT_AVAILABLE;
+            answers = Collections.nCopies(calls.size(), StateAnswer.refused(error, why));
         }
         for (int i = 0; i < calls.size(); i++) {
             calls.get(i).answered().accept(answers.get(i));
         }
+    }
+
+    private static boolean mayStillArrive(Throwable failure) {
+        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof PeerException lost && lost.mayHaveArrived();
     }
 
     private void endRound(Line line) {

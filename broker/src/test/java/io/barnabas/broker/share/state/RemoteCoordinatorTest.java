@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
@@ -41,7 +42,7 @@ class RemoteCoordinatorTest {
                 public <R extends ApiMessage> CompletionStage<R> send(
                         int nodeId, Lane lane, int connection, ApiMessage request, long timeoutMs) {
                     var response = new CompletableFuture<ApiMessage>();
-                    sent.add(new Sent(connection, (DeleteShareGroupStateRequest) request, response));
+                    sent.add(new Sent(connection, request, response));
                     return (CompletionStage<R>) response;
                 }
 
@@ -50,7 +51,11 @@ class RemoteCoordinatorTest {
             },
             5_000);
 
-    private record Sent(int connection, DeleteShareGroupStateRequest request, CompletableFuture<ApiMessage> response) {
+    private record Sent(int connection, ApiMessage message, CompletableFuture<ApiMessage> response) {
+        DeleteShareGroupStateRequest request() {
+            return (DeleteShareGroupStateRequest) message;
+        }
+
         void answer(ErrorCode... errors) {
             var results = Arrays.stream(errors)
                     .map(error -> new DeleteShareGroupStateResponse.DeleteStateResult()
@@ -105,12 +110,26 @@ class RemoteCoordinatorTest {
     }
 
     @Test
+    void onlyADeletionThatMayStillArriveIsNotToBeRepeated() {
+        ask("g", 0);
+        remote.ask(0, new StateCall.Summarize(new ShareKey("g", TOPIC, 1)), answer -> answers.put(1, answer.error()));
+        ask("g", 2);
+
+        sent.get(0).response().completeExceptionally(new PeerException("closed", true));
+        sent.get(1).response().completeExceptionally(new PeerException("closed", true));
+        sent.get(2).response().completeExceptionally(new CompletionException(new PeerException("closed", true)));
+
+        var mayArrive = RemoteCoordinator.MAY_STILL_ARRIVE;
+        assertEquals(Map.of(0, mayArrive, 1, ErrorCode.COORDINATOR_NOT_AVAILABLE, 2, mayArrive), answers);
+    }
+
+    @Test
     void aLostOrIncompleteResponseConfirmsNothingAndFreesItsRound() {
         for (int partition = 0; partition < 5; partition++) {
             ask("g", partition);
         }
 
-        sent.get(0).response().completeExceptionally(new PeerException("closed", true));
+        sent.get(0).response().completeExceptionally(new PeerException("refused", false));
         sent.get(1).answer();
 
         assertEquals(Map.of(0, ErrorCode.COORDINATOR_NOT_AVAILABLE, 1, ErrorCode.COORDINATOR_NOT_AVAILABLE), answers);
