@@ -161,6 +161,29 @@ class ShareGroupTest {
     }
 
     @Test
+    void aGroupWithTheIdOfADeletedOneHasHigherStateEpochsAlsoAfterAFailOver() {
+        int before = 0;
+        for (int life = 0; life < 4; life++) {
+            if (life % 2 == 0) {
+                driver.heartbeat("a", 0, "t");
+                driver.heartbeat("a", -1);
+            } else {
+                driver.alter("t", 0, 7);
+            }
+            int stateEpoch = epoch(driver.finish());
+            assertTrue(stateEpoch > before, stateEpoch + " after " + before);
+            assertTrue(stateEpoch <= driver.share().describe(GROUP).groupEpoch());
+            before = stateEpoch;
+            var call = driver.deleteGroup();
+            driver.finish();
+            assertEquals(ErrorCode.NONE, deletion(call));
+            if (life > 0) {
+                driver.failOver();
+            }
+        }
+    }
+
+    @Test
     void onlyAHundredChangesWait() {
         for (int i = 0; i <= 100; i++) {
             assertFalse(driver.alter("t", 0, i).isAnswered());

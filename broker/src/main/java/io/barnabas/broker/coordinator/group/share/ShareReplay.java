@@ -34,6 +34,7 @@ final class ShareReplay {
 
     private final Groups groups;
     private final Deadlines<Alarm> deadlines;
+    private final DeletedGroups deleted = new DeletedGroups();
 
     ShareReplay(Groups groups, Deadlines<Alarm> deadlines) {
         this.groups = groups;
@@ -55,6 +56,7 @@ final class ShareReplay {
         }
         if (group == null) {
             group = new ShareGroup(id, deadlines);
+            group.queue().used(deleted.lastEpoch(id));
             groups.put(group);
         }
         apply(group, record.key(), record.value());
@@ -114,6 +116,7 @@ final class ShareReplay {
         } else if (any instanceof ShareGroupStatePartitionMetadataKey) {
             group.replayStored(new StoredPartitions());
         } else {
+            deleted.add(group.id(), Math.max(group.generation(), group.queue().usedEpoch()));
             groups.remove(group.id());
         }
     }
