@@ -13,8 +13,8 @@ import java.util.function.LongPredicate;
  *
  * <ul>
  *   <li>One leader never lets two members hold a record at once. Locks are not stored, so they end with a leader epoch.
- *   <li>A record never returns after its acceptance or rejection was confirmed. The only exception is a former leader
- *       that has not heard of its successor: it may hand out what the successor has finished.
+ *   <li>A record never returns after its acceptance or rejection was confirmed: no fetch that is sent later gets it,
+ *       also not from a former leader that has not heard of its successor.
  *   <li>Every record is delivered until a member finishes it.
  * </ul>
  */
@@ -155,7 +155,7 @@ final class ShareHistory {
         var fetch = hold.fetch;
         // A new leader fences the old one before it hands out anything, so the order in time does not matter.
         boolean byLaterLeader = fetch.firstEpoch > confirmation.lastEpoch;
-        boolean askedLater = fetch.firstEpoch == confirmation.lastEpoch && fetch.sentNs >= confirmation.receivedNs;
+        boolean askedLater = fetch.sentNs >= confirmation.receivedNs;
         boolean stillLocked = fetch.hasSameLeaderAs(confirmation)
                 && hold.isCertainAt(Math.max(fetch.receivedNs, confirmation.receivedNs));
         if (byLaterLeader || askedLater || stillLocked) {

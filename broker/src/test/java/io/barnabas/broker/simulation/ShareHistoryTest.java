@@ -55,11 +55,11 @@ class ShareHistoryTest {
     }
 
     @Test
-    void onlyAFormerLeaderMayHandOutAnAcceptedRecord() {
+    void noLeaderMayHandOutAnAcceptedRecord() {
         accept(first(at(0, 2)), at(10, 2));
         assertThrows(AssertionError.class, () -> second(at(5_000, 2)));
         assertThrows(AssertionError.class, () -> second(at(5_000, 3)));
-        assertDoesNotThrow(() -> second(at(5_000, 1)));
+        assertThrows(AssertionError.class, () -> second(at(5_000, 1)));
     }
 
     @Test

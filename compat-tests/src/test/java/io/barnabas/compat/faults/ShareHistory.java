@@ -90,7 +90,7 @@ final class ShareHistory {
         return found;
     }
 
-    /** A former leader may hand out what its successor has finished, until it hears of the successor. */
+    /** A fault may hold back the response of a former leader until its successor has finished the record. */
     private boolean hasReturned(Delivery earlier, Delivery later, boolean hadOneLeader) {
         return later.receivedNanos > earlier.confirmedNanos
                 && (hadOneLeader ? later.count >= earlier.count : earlier.confirmedNanos < faultNanos);

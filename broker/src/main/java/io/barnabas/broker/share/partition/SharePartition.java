@@ -114,9 +114,25 @@ public final class SharePartition {
         }
     }
 
-    /** Acquires records. */
+    /** Acquires records, once it is certain that no later leader had finished them when the request came. */
     public void claim(Claim claim) {
-        partition.worker().execute(() -> serve(claim, 0, 0));
+        partition.worker().execute(() -> {
+            if (leads() && window != null && partition.leadership().isReplicated() && !writer.holdsLease(nowMs())) {
+                writer.afterNextWrite(outcome -> serveAfterWrite(claim, outcome.error()));
+                settle();
+            } else {
+                serve(claim, 0, 0);
+            }
+        });
+    }
+
+    private void serveAfterWrite(Claim claim, ErrorCode error) {
+        if (error == ErrorCode.NONE) {
+            serve(claim, 0, 0);
+        } else {
+            // Clients give up at the coordinator's errors, but try again after this one.
+            claim.deliver(ending == null ? Delivery.failed(ErrorCode.NOT_LEADER_OR_FOLLOWER) : Delivery.NOTHING);
+        }
     }
 
     /** Takes back records that were acquired but not sent. */
@@ -240,8 +256,13 @@ public final class SharePartition {
         } else if (stored.error() != ErrorCode.NONE) {
             LOG.debug("The share partition {} cannot be loaded: {}", key, stored.message());
             unload(StateWriter.forClient(stored.error()));
-        } else if (stored.startOffset() >= 0) {
+        } else if (stored.startOffset() >= 0 && leaderEpoch == 0) {
             begin(stored, stored.startOffset());
+        } else if (stored.startOffset() >= 0) {
+            // The read has fenced all former leaders, but one of them may still hold a lease.
+            surroundings.timer().schedule(StateWriter.HANDOVER_MS, () -> partition
+                    .worker()
+                    .execute(() -> begin(stored, stored.startOffset())));
         } else {
             var chosen = StartOffsets.choose(partition, rules.offsetReset(), surroundings.disks())
                     .exceptionally(failure -> {
@@ -370,7 +391,7 @@ public final class SharePartition {
         var now = rules;
         long nowMs = nowMs();
         window.startAtLeastAt(partition.log().view().logStartOffset());
-        writer.write(leaderEpoch, now, retryMs != Window.NEVER);
+        writer.write(leaderEpoch, now, retryMs != Window.NEVER, nowMs);
         long dueMs = Math.min(window.nextDeadlineMs(), retryMs);
         if (dueMs == Window.NEVER && !writer.isWriting() && unloadsUnused()) {
             return;

@@ -17,6 +17,12 @@ import io.barnabas.protocol.ErrorCode;
 final class StateWriter {
     static final long RETRY_MS = 1_000;
 
+    /** For so long after a committed write has begun, no later leader hands out records. */
+    static final long LEASE_MS = 200;
+
+    /** How long a new leader waits for the end of such a lease. The rest allows for clocks that run differently. */
+    static final long HANDOVER_MS = 250;
+
     private final ShareKey key;
     private final int stateEpoch;
     private final Window window;
@@ -26,6 +32,7 @@ final class StateWriter {
     private List<Consumer<Outcome>> waiting = new ArrayList<>();
     private boolean writesState;
     private boolean writesLetters;
+    private long leaseEndMs = Long.MIN_VALUE;
 
     /**
      * Creates a writer.
@@ -55,7 +62,11 @@ final class StateWriter {
         return writesState || writesLetters;
     }
 
-    /** Answers an acknowledgement when the next write has ended. */
+    boolean holdsLease(long nowMs) {
+        return nowMs < leaseEndMs;
+    }
+
+    /** Answers an acknowledgement or a fetch when the next write has ended. */
     void afterNextWrite(Consumer<Outcome> answer) {
         waiting.add(answer);
     }
@@ -63,9 +74,9 @@ final class StateWriter {
     /**
      * Begins the writes that are due.
      *
-     * @param pauses whether a write has just failed, so that only an acknowledgement is worth another
+     * @param pauses whether a write has just failed, so that only a waiting request is worth another
      */
-    void write(int leaderEpoch, ShareRules rules, boolean pauses) {
+    void write(int leaderEpoch, ShareRules rules, boolean pauses, long nowMs) {
         if (!writesLetters) {
             writeLetters(rules);
         }
@@ -78,11 +89,14 @@ final class StateWriter {
         var unused = surroundings
                 .states()
                 .write(key, window.beginWrite(stateEpoch, leaderEpoch))
-                .thenAccept(outcome -> worker.execute(() -> written(outcome, answers)));
+                .thenAccept(outcome -> worker.execute(() -> written(outcome, answers, nowMs)));
     }
 
-    private void written(Outcome outcome, List<Consumer<Outcome>> answers) {
+    private void written(Outcome outcome, List<Consumer<Outcome>> answers, long beganMs) {
         writesState = false;
+        if (outcome.error() == ErrorCode.NONE) {
+            leaseEndMs = beganMs + LEASE_MS;
+        }
         window.endWrite(outcome.error() == ErrorCode.NONE);
         whenWritten.accept(outcome.error());
         var told = outcome.error() == ErrorCode.NONE
@@ -110,7 +124,7 @@ final class StateWriter {
         whenWritten.accept(ErrorCode.NONE);
     }
 
-    /** Refuses the acknowledgements whose write has not begun. */
+    /** Refuses the requests whose write has not begun. */
     void abandon(ErrorCode error) {
         waiting.forEach(answer -> answer.accept(new Outcome(error, error.message())));
         waiting.clear();

@@ -232,6 +232,7 @@ class SharePartitionTest {
         assertTrue(rig.share.isPreparing());
         rig.readError = ErrorCode.NONE;
         rig.pass(StateWriter.RETRY_MS);
+        rig.pass(StateWriter.HANDOVER_MS);
         assertEquals("0-9x1", rig.fetch("a", 10));
     }
 
@@ -264,6 +265,47 @@ class SharePartitionTest {
         rig.lead(2, false);
         assertEquals(ErrorCode.NOT_LEADER_OR_FOLLOWER, rig.share.ending());
         assertEquals("", rig.fetch("a", 10));
+    }
+
+    @Test
+    void aLeaderThatMayHaveASuccessorHandsOutRecordsOnlyShortlyAfterAWrite() {
+        rig.produce(10).load(0);
+        rig.addReplica();
+        var first = rig.claim("a");
+        assertFalse(first.isDone());
+        rig.endWrite(ErrorCode.NONE);
+        assertEquals(1, first.getNow(null).acquired().size());
+        assertEquals("1-1x1", rig.fetchExactly("a", 1));
+
+        rig.pass(StateWriter.LEASE_MS);
+        var cutOff = rig.claim("a");
+        rig.endWrite(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+        assertEquals(ErrorCode.NOT_LEADER_OR_FOLLOWER, cutOff.getNow(null).error());
+
+        var fenced = rig.claim("a");
+        rig.endWrite(ErrorCode.FENCED_LEADER_EPOCH);
+        assertEquals(List.of(), fenced.getNow(null).acquired());
+        assertEquals(ErrorCode.NOT_LEADER_OR_FOLLOWER, rig.share.ending());
+    }
+
+    @Test
+    void aSlowWriteServesTheFetchesThatWaitedForItButNoLaterOne() {
+        rig.produce(10).load(0);
+        rig.addReplica();
+        var waiting = rig.claim("a");
+        rig.pass(StateWriter.LEASE_MS);
+        rig.endWrite(ErrorCode.NONE);
+        assertEquals(1, waiting.getNow(null).acquired().size());
+        assertFalse(rig.claim("b").isDone());
+    }
+
+    @Test
+    void aNewLeaderWaitsUntilTheLeaseOfItsPredecessorHasEnded() {
+        rig.produce(10).beginToLoad(0);
+        rig.pass(StateWriter.LEASE_MS);
+        assertEquals("", rig.fetch("a", 10));
+        rig.pass(StateWriter.HANDOVER_MS - StateWriter.LEASE_MS);
+        assertEquals("0-9x1", rig.fetch("a", 10));
     }
 
     @Test

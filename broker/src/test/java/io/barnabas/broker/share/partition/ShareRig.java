@@ -117,6 +117,12 @@ final class ShareRig implements AutoCloseable {
         run();
     }
 
+    /** Adds a replica, whose broker could become the leader without this one hearing of it. */
+    void addReplica() {
+        partitions.createOrUpdate(ID, new Leadership(1, 1, true, List.of(1, 2), List.of(1), 2), LogConfig.DEFAULTS, 1);
+        run();
+    }
+
     private static ByteBuffer batch(int records) {
         return Batches.of(Collections.nCopies(records, "v").toArray(String[]::new));
     }
@@ -141,11 +147,16 @@ final class ShareRig implements AutoCloseable {
         onWorker(() -> partition().deleteRecords(offset));
     }
 
-    void load(long startOffset, StateBatch... batches) {
+    void beginToLoad(long startOffset, StateBatch... batches) {
         storedStart = startOffset;
         stored = List.of(batches);
         share = shares.enter(key.groupId(), partition());
         run();
+    }
+
+    void load(long startOffset, StateBatch... batches) {
+        beginToLoad(startOffset, batches);
+        pass(StateWriter.HANDOVER_MS);
     }
 
     void pass(long ms) {
@@ -167,7 +178,11 @@ final class ShareRig implements AutoCloseable {
         return fetch(new Demand(member, maxRecords, true, maxRecords, 1 << 20, true));
     }
 
-    private String fetch(Demand demand) {
+    CompletableFuture<Delivery> claim(String member) {
+        return claim(new Demand(member, 1, true, 1, 1 << 20, true));
+    }
+
+    private CompletableFuture<Delivery> claim(Demand demand) {
         var result = new CompletableFuture<Delivery>();
         share.claim(new Claim() {
             @Override
@@ -182,12 +197,16 @@ final class ShareRig implements AutoCloseable {
 
             @Override
             public void deliver(Delivery delivery) {
+                Delivery.drop(delivery.records());
                 result.complete(delivery);
             }
         });
         run();
-        var delivery = result.getNow(null);
-        Delivery.drop(delivery.records());
+        return result;
+    }
+
+    private String fetch(Demand demand) {
+        var delivery = claim(demand).getNow(null);
         assertEquals(ErrorCode.NONE, delivery.error());
         return delivery.acquired().stream()
                 .map(range -> range.firstOffset() + "-" + range.lastOffset() + "x" + range.deliveryCount())
