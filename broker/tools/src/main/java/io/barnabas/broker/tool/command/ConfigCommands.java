@@ -104,7 +104,33 @@ final class ConfigCommands {
             }
             changes.put(change.substring(0, equals), change.substring(equals + 1));
         }
-        alter(call, changes);
+        if (type(call) == ConfigAdmin.Type.GROUP) {
+            setOfGroup(call, changes);
+        } else {
+            alter(call, changes);
+        }
+    }
+
+    private static void setOfGroup(Call call, Map<String, String> changes) {
+        try {
+            alter(call, changes);
+        } catch (ApiException e) {
+            // Brokers accept some keys that they do not describe, so only their message tells that a key is unknown.
+            throw changes.keySet().stream()
+                    .filter(key -> ("Unknown group config name: " + key).equals(e.getMessage()))
+                    .findFirst()
+                    .map(key -> noSuchKey(key, keysIfAllowed(call)))
+                    .orElse(e);
+        }
+        new GroupConfigAdvice(call).after(name(call), changes);
+    }
+
+    private static List<String> keysIfAllowed(Call call) {
+        try {
+            return keys(call);
+        } catch (ApiException e) {
+            return List.of();
+        }
     }
 
     private static void unset(Call call) {
@@ -120,15 +146,32 @@ final class ConfigCommands {
     }
 
     private static void checkExist(Set<String> keys, Call call) {
-        var existing =
-                configs(call).stream().map(DescribeConfigsResourceResult::name).toList();
+        var existing = keys(call);
         for (var key : keys) {
             if (!existing.contains(key)) {
-                throw new ApiException(
-                        ErrorCode.INVALID_CONFIG,
-                        "There is no setting " + key + "." + Spelling.suggestion(key, existing));
+                throw noSuchKey(key, existing);
             }
         }
+    }
+
+    private static List<String> keys(Call call) {
+        return configs(call).stream().map(DescribeConfigsResourceResult::name).toList();
+    }
+
+    private static ApiException noSuchKey(String key, List<String> existing) {
+        return new ApiException(
+                ErrorCode.INVALID_CONFIG, "There is no setting " + key + "." + suggestion(key, existing));
+    }
+
+    /** The same setting often has a shorter name in clients, and a longer one in brokers. */
+    private static String suggestion(String key, List<String> existing) {
+        var related = existing.stream()
+                .filter(name -> name.endsWith("." + key) || key.endsWith("." + name))
+                .sorted()
+                .toList();
+        return related.isEmpty()
+                ? Spelling.suggestion(key, existing)
+                : " Did you mean " + String.join(" or ", related) + "?";
     }
 
     private static List<DescribeConfigsResourceResult> configs(Call call) {

@@ -116,6 +116,70 @@ class GroupKindsIT {
         }
     }
 
+    private static String advice(String groupAndChange) {
+        var answer = new Running(broker.bootstrapServers(), "", "config set group " + groupAndChange).answer();
+        assertEquals(0, answer.code(), answer::toString);
+        assertTrue(answer.out().startsWith("Changed "), answer::toString);
+        return answer.err();
+    }
+
+    private static List<String> letterWarnings(String topic) {
+        return advice("senders errors.deadletterqueue.topic.name=" + topic)
+                .lines()
+                .filter(line -> line.startsWith("Warning: "))
+                .toList();
+    }
+
+    @Test
+    void configSetWarnsOfATopicThatCannotTakeDeadLetters() {
+        var enable = "errors.deadletterqueue.group.enable=true";
+        run("topic create jobs-dlq dlq.open --config " + enable);
+        run("topic create dlq.closed");
+        assertLinesMatch(List.of(".* lost.* jobs-dlq does not begin with \"dlq.\".*"), letterWarnings("jobs-dlq"));
+        assertLinesMatch(
+                List.of(".* barnabas topic create dlq.absent --config " + enable), letterWarnings("dlq.absent"));
+        assertLinesMatch(List.of(".* barnabas config set topic dlq.closed " + enable), letterWarnings("dlq.closed"));
+        assertEquals(List.of(), letterWarnings("dlq.open"));
+        assertEquals(List.of(), letterWarnings(""));
+
+        run("config set broker default errors.deadletterqueue.auto.create.topics.enable=true");
+        await().atMost(Running.PATIENCE).until(() -> letterWarnings("dlq.absent"), List::isEmpty);
+
+        run("acl deny ANONYMOUS describe topic:dlq.open");
+        await().atMost(Running.PATIENCE)
+                .until(() -> advice("senders errors.deadletterqueue.topic.name=dlq.open")
+                        .contains("Note: Could not check whether dlq.open takes dead letters"));
+    }
+
+    @Test
+    void configSetNotesAGroupThatDoesNotExist() {
+        queue("painters", "walls", 1);
+        try (var member = new ManualShareMember(broker.bootstrapServers(), "painters", "m", "walls")) {
+            assertEquals(List.of("0#1"), member.acquire(1));
+            assertEquals("", advice("painters share.delivery.count.limit=3"));
+            assertEquals(
+                    "Note: The cluster lists no group paintres. The settings apply once it exists."
+                            + " Did you mean painters?\n",
+                    advice("paintres share.delivery.count.limit=3"));
+        }
+    }
+
+    @Test
+    void configSetSuggestsTheKeyOfAGroup() {
+        Map.of(
+                        "share.delivery.count.limt", "share.delivery.count.limit",
+                        "group.share.delivery.count.limit", "share.delivery.count.limit",
+                        "num.standby.replicas", "streams.num.standby.replicas",
+                        "session.timeout.ms",
+                                "consumer.session.timeout.ms or share.session.timeout.ms or streams.session.timeout.ms")
+                .forEach((typed, meant) -> assertEquals(
+                        "barnabas config set: There is no setting " + typed + ". Did you mean " + meant + "?\n",
+                        failure("config set group typists " + typed + "=2")));
+        assertTrue(failure("config set group typists share.delivery.count.limit=99").contains("range 2 to 10"));
+        assertTrue(failure("config set group typists streams.num.warmup.replicas=999")
+                .contains("less than or equal"));
+    }
+
     @Test
     void aShareGroupWithoutMembersCanBeMovedAndDeleted() {
         queue("movers", "parcels", 10);
