@@ -211,15 +211,14 @@ public final class LetterWriter implements DeadLetters {
         }
 
         private void giveUp(String why) {
-            long lost = letters.countFrom(nextOffset);
-            counts.lost(key.groupId(), lost);
+            counts.lost(key.groupId(), letters.countFrom(nextOffset));
             long nowMs = steadyMs();
             if (nowMs >= quietUntilMs) {
                 quietUntilMs = nowMs + SAID_AGAIN_MS;
                 LOG.warn(
-                        "Share group {} archives {} records of {} without a dead letter: {}",
+                        "Share group {} archives {} of {} without a dead letter: {}",
                         key.groupId(),
-                        lost,
+                        letters.describeFrom(nextOffset),
                         source,
                         why);
             }

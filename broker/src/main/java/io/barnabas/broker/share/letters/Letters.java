@@ -45,6 +45,20 @@ final class Letters {
                 .sum();
     }
 
+    /** Names the records at this offset and later ones, for the log. Not every offset between them is one. */
+    String describeFrom(long offset) {
+        long count = countFrom(offset);
+        long first = ranges.stream()
+                .filter(range -> range.lastOffset() >= offset)
+                .mapToLong(range -> Math.max(offset, range.firstOffset()))
+                .findFirst()
+                .orElse(offset);
+        long last = ranges.get(ranges.size() - 1).lastOffset();
+        return count == 1
+                ? "1 record (offset " + first + ")"
+                : count + " records (first offset " + first + ", last " + last + ")";
+    }
+
     /**
      * Packs at least one letter. A letter that would be too large with key and value has neither.
      *
