@@ -56,6 +56,7 @@ public final class Exporter implements AutoCloseable {
     // For the thread that drains.
     private long pauseMs = FIRST_PAUSE_MS;
     private long nextWarningAt;
+    private boolean hasWarned;
     private int toSendAlone;
 
     public Exporter(Endpoint endpoint, Threads threads, Timer timer, Clock clock, Telemetry telemetry) {
@@ -156,6 +157,10 @@ public final class Exporter implements AutoCloseable {
         toSendAlone = Math.max(0, toSendAlone - 1);
         if (status / 100 == 2) {
             sent.add(batch.size());
+            if (hasWarned) {
+                hasWarned = false;
+                LOG.info("The endpoint for client telemetry at {} takes metrics again.", endpoint);
+            }
         } else if (batch.size() > 1 && mayBeDueToOnePush(status)) {
             // One client's damaged metrics must not take those of others with them.
             failures.increment();
@@ -190,6 +195,7 @@ public final class Exporter implements AutoCloseable {
         long now = clock.nanoTime();
         if (now - nextWarningAt >= 0 && !isClosed()) {
             nextWarningAt = now + WARNING_NANOS;
+            hasWarned = true;
             LOG.warn("The endpoint for client telemetry at {} {}.", endpoint, Escapes.name(what));
         }
     }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The queue for the endpoint. The test runs the exporter's tasks and timeouts itself. */
@@ -62,6 +63,18 @@ class ExporterTest {
         assertEquals("abcdefg", requests.get(requests.size() - 1));
         assertEquals(7, count("sent_total"));
         assertEquals(7, count("failed_requests_total"));
+    }
+
+    @Test
+    void eachWarningIsFollowedByOneLineWhenTheEndpointIsBack() {
+        try (var log = CapturedLog.of(Exporter.class.getName())) {
+            for (int answer : List.of(200, 500, 200, 200, 500, 200)) {
+                status = body -> answer;
+                offer("a");
+                runTasks();
+            }
+            assertLinesMatch(List.of("WARN .* 500.*", "INFO .* takes metrics again\\."), log.lines());
+        }
     }
 
     @Test
