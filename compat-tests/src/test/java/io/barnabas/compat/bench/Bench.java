@@ -269,10 +269,17 @@ public final class Bench {
 
     private Load.Work measure(Load load, Contender contender) throws Exception {
         BackedMemory.touch();
+        var clients = new Cpu(List.of(ProcessHandle.current().pid()));
+        double clientsBefore = clients.totalS();
         double before = contender.cpu().withoutJitS();
         var work = load.run(contender);
         double cpuS = contender.cpu().withoutJitS() - before;
         var unit = work.unit();
+        if (unit == Load.Unit.RECORD) {
+            // This shows whether the clients limit the rate.
+            double clientsS = clients.totalS() - clientsBefore;
+            figures.add(load.name() + ", client CPU, µs per record", contender.product(), work.cost(clientsS));
+        }
         figures.add(load.name() + ", " + unit.cpu, contender.product(), work.cost(cpuS));
         figures.add(load.name() + ", " + unit.rate, contender.product(), work.count() / work.seconds());
         System.out.printf(

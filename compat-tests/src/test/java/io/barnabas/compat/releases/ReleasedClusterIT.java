@@ -176,7 +176,8 @@ class ReleasedClusterIT {
     }
 
     private void checkNewGroupTypes() throws InterruptedException {
-        var asked = brokers().stream().filter(upgraded::contains).map(this::node).toList();
+        var asked =
+                brokers().stream().filter(upgraded::contains).map(this::node).toList();
         var old = brokers().stream().filter(id -> !upgraded.contains(id)).toList();
         if (old.isEmpty()) {
             awaitHealth("share and streams groups are served", () -> NewGroupTypes.areServed(asked));

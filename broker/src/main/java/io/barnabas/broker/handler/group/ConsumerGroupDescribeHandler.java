@@ -95,8 +95,7 @@ final class ConsumerGroupDescribeHandler implements Handler<ConsumerGroupDescrib
     }
 
     private static DescribedGroup hidden(DescribedGroup group) {
-        return failed(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-                .errorMessage(GroupHandlers.HIDDEN_TOPICS);
+        return failed(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED).errorMessage(GroupHandlers.HIDDEN_TOPICS);
     }
 
     private static DescribedGroup failed(String group, ErrorCode error) {

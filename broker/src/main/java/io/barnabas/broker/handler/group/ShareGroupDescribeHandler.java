@@ -93,8 +93,7 @@ final class ShareGroupDescribeHandler implements Handler<ShareGroupDescribeReque
     }
 
     private static DescribedGroup hidden(DescribedGroup group) {
-        return failed(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-                .errorMessage(GroupHandlers.HIDDEN_TOPICS);
+        return failed(group.groupId(), ErrorCode.TOPIC_AUTHORIZATION_FAILED).errorMessage(GroupHandlers.HIDDEN_TOPICS);
     }
 
     private static DescribedGroup failed(String group, ErrorCode error) {

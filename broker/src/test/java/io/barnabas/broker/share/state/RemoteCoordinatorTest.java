@@ -104,7 +104,8 @@ class RemoteCoordinatorTest {
 
         ask(49, "g", 6);
 
-        assertEquals(List.of(3, 3, 3, 3, 49), sent.stream().map(Sent::connection).toList());
+        assertEquals(
+                List.of(3, 3, 3, 3, 49), sent.stream().map(Sent::connection).toList());
         sent.get(4).answer(ErrorCode.NONE);
         assertEquals(Map.of(6, ErrorCode.NONE), answers);
     }

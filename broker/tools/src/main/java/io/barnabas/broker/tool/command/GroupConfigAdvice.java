@@ -64,7 +64,8 @@ final class GroupConfigAdvice {
             warn(topic + " does not begin with \"" + prefix + "\". Choose a name that does, or change the brokers' "
                     + PREFIX + ".");
         }
-        short error = call.client().metadata(List.of(topic), false).topics().get(0).errorCode();
+        short error =
+                call.client().metadata(List.of(topic), false).topics().get(0).errorCode();
         if (ErrorCode.of(error) == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
             if (!Boolean.parseBoolean(broker.get(AUTO_CREATE))) {
                 warn("the topic " + topic + " does not exist. Create it: barnabas topic create " + topic + " --config "

@@ -146,9 +146,8 @@ class GroupKindsIT {
         await().atMost(Running.PATIENCE).until(() -> letterWarnings("dlq.absent"), List::isEmpty);
 
         run("acl deny ANONYMOUS describe topic:dlq.open");
-        await().atMost(Running.PATIENCE)
-                .until(() -> advice("senders errors.deadletterqueue.topic.name=dlq.open")
-                        .contains("Note: Could not check whether dlq.open takes dead letters"));
+        await().atMost(Running.PATIENCE).until(() -> advice("senders errors.deadletterqueue.topic.name=dlq.open")
+                .contains("Note: Could not check whether dlq.open takes dead letters"));
     }
 
     @Test
@@ -175,7 +174,8 @@ class GroupKindsIT {
                 .forEach((typed, meant) -> assertEquals(
                         "barnabas config set: There is no setting " + typed + ". Did you mean " + meant + "?\n",
                         failure("config set group typists " + typed + "=2")));
-        assertTrue(failure("config set group typists share.delivery.count.limit=99").contains("range 2 to 10"));
+        assertTrue(failure("config set group typists share.delivery.count.limit=99")
+                .contains("range 2 to 10"));
         assertTrue(failure("config set group typists streams.num.warmup.replicas=999")
                 .contains("less than or equal"));
     }
