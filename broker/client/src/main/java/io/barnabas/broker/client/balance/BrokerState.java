@@ -1,0 +1,44 @@
+package io.barnabas.broker.client.balance;
+
+/**
+ * A broker as the planner sees it. Only one that is up, not cordoned and not leaving gets new replicas.
+ *
+ * @param rack null if it has none
+ * @param up false if it is fenced; it then keeps its replicas, unless it is leaving
+ * @param cordoned it keeps its replicas, and gets no more
+ * @param leaving all its replicas must go to other brokers
+ * @param freeBytes of its disks together, or {@link Layout#UNKNOWN}
+ * @param totalBytes of its disks together, or {@link Layout#UNKNOWN}
+ */
+public record BrokerState(
+        int id, String rack, boolean up, boolean cordoned, boolean leaving, long freeBytes, long totalBytes) {
+
+    /** Returns a broker that is up and takes replicas, with disks of unknown size. */
+    public static BrokerState of(int id, String rack) {
+        return new BrokerState(id, rack, true, false, false, Layout.UNKNOWN, Layout.UNKNOWN);
+    }
+
+    public BrokerState asDown() {
+        return new BrokerState(id, rack, false, cordoned, leaving, freeBytes, totalBytes);
+    }
+
+    public BrokerState asCordoned() {
+        return new BrokerState(id, rack, up, true, leaving, freeBytes, totalBytes);
+    }
+
+    public BrokerState asLeaving() {
+        return new BrokerState(id, rack, up, cordoned, true, freeBytes, totalBytes);
+    }
+
+    public BrokerState withDisk(long free, long total) {
+        return new BrokerState(id, rack, up, cordoned, leaving, free, total);
+    }
+
+    public boolean takesReplicas() {
+        return up && !cordoned && !leaving;
+    }
+
+    public boolean diskIsKnown() {
+        return freeBytes >= 0 && totalBytes > 0;
+    }
+}

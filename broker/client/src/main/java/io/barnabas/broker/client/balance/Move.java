@@ -1,0 +1,31 @@
+package io.barnabas.broker.client.balance;
+
+import java.util.List;
+
+/**
+ * One reassignment. Both lists have the preferred leader first.
+ *
+ * @param bytes what the new replicas must copy together; 0 if the size is unknown
+ * @param reason a short sentence
+ */
+public record Move(String topic, int index, List<Integer> before, List<Integer> after, long bytes, String reason) {
+    public Move {
+        before = List.copyOf(before);
+        after = List.copyOf(after);
+    }
+
+    /** Returns the brokers that get a replica. */
+    public List<Integer> added() {
+        return after.stream().filter(id -> !before.contains(id)).toList();
+    }
+
+    /** Returns the brokers that lose their replica. */
+    public List<Integer> removed() {
+        return before.stream().filter(id -> !after.contains(id)).toList();
+    }
+
+    /** Tells whether the replicas stay where they are, and only the preferred leader changes. */
+    public boolean onlyReorders() {
+        return before.size() == after.size() && before.containsAll(after);
+    }
+}

@@ -1,0 +1,20 @@
+package io.barnabas.broker.client.balance;
+
+import java.util.List;
+
+/**
+ * A partition as the planner sees it. For one that is being reassigned, pass the replicas that it will have.
+ *
+ * @param replicas broker ids, the preferred leader first
+ * @param bytes the size of one replica, or {@link Layout#UNKNOWN}
+ */
+public record PartitionState(String topic, int index, List<Integer> replicas, List<Integer> inSync, long bytes) {
+    public PartitionState {
+        replicas = List.copyOf(replicas);
+        inSync = List.copyOf(inSync);
+        if (replicas.isEmpty() || replicas.stream().distinct().count() < replicas.size()) {
+            throw new IllegalArgumentException(
+                    topic + "-" + index + " needs replicas on different brokers, but has " + replicas + ".");
+        }
+    }
+}
