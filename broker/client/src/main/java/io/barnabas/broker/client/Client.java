@@ -137,6 +137,12 @@ public final class Client implements AutoCloseable {
         return this;
     }
 
+    /** Lets further calls retry for this long while no broker answers, and wait for a controller. */
+    public void waitForBrokers(int connectMs) {
+        var limits = patience.limits();
+        patience.limits(new Limits(connectMs, limits.retryMs(), limits.responseMs(), limits.callMs()));
+    }
+
     public int retryMs() {
         return patience.limits().retryMs();
     }

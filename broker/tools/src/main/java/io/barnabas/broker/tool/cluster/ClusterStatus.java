@@ -17,6 +17,12 @@ record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits) {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final int PAUSE_MS = 500;
 
+    static int run(ClusterCall call) throws InterruptedException {
+        var node = call.node();
+        call.target().local().ifPresent(cluster -> cluster.need(node));
+        return new ClusterStatus(call.invocation().out(), node, call.options().has("--wait")).show(call::state);
+    }
+
     /** Returns the exit code. */
     int show(Supplier<ClusterState> ask) throws InterruptedException {
         long beganNanos = System.nanoTime();

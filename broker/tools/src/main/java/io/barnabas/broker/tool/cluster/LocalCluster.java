@@ -88,6 +88,18 @@ record LocalCluster(Path home) {
         return Stream.iterate(1, id -> Files.exists(file(id)), id -> id + 1).toList();
     }
 
+    /** Refuses if there is no cluster here, or if it lacks this node. */
+    void need(Optional<Integer> node) {
+        var ids = nodes();
+        if (ids.isEmpty()) {
+            throw new Refusal("There is no cluster in " + home + ". \"barnabas cluster start\" creates one.");
+        }
+        if (node.isPresent() && !ids.contains(node.get())) {
+            throw new Refusal("There is no node " + node.get() + " in " + home + ". The nodes are "
+                    + ids.stream().map(String::valueOf).collect(Collectors.joining(" ")) + ".");
+        }
+    }
+
     Path file(int id) {
         return home.resolve("node-" + id + ".properties");
     }

@@ -1,0 +1,111 @@
+package io.barnabas.broker.tool.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.Options;
+import io.barnabas.broker.tool.launch.Refusal;
+
+/** The arguments of an {@link Action}, and the cluster that they name. It connects when a command first needs it. */
+final class ClusterCall implements AutoCloseable {
+    static final String YES = "--yes";
+    static final String JSON = "--json";
+
+    /** Long enough for the election of a controller after one has hung. */
+    private static final int RETRY_MS = 30_000;
+
+    private final Options options;
+    private final Invocation invocation;
+    private Target target;
+    private ClientSecurity security;
+    private Client client;
+
+    ClusterCall(Options options, Invocation invocation) {
+        this.options = options;
+        this.invocation = invocation;
+    }
+
+    Options options() {
+        return options;
+    }
+
+    Invocation invocation() {
+        return invocation;
+    }
+
+    /** The node that the user has named. */
+    Optional<Integer> node() {
+        return options.word("node").map(given -> {
+            if (!given.matches("[0-9]{1,10}") || Long.parseLong(given) > Integer.MAX_VALUE) {
+                throw new Refusal("\"" + given + "\" is not the number of a node.");
+            }
+            return Integer.valueOf(given);
+        });
+    }
+
+    /** Refuses a node, for a command that is about the whole cluster. */
+    void needNoNode() {
+        options.word("node").ifPresent(word -> {
+            throw options.wrong("\"" + word + "\" is one word too many.");
+        });
+    }
+
+    /** The folder of the cluster on this machine, which may not exist. */
+    LocalCluster folder() {
+        return Target.folder(options, invocation);
+    }
+
+    Target target() {
+        if (target == null) {
+            target = Target.of(options, invocation);
+        }
+        return target;
+    }
+
+    private ClientSecurity security() {
+        if (security == null) {
+            security = target().file().security(invocation.err()::println);
+        }
+        return security;
+    }
+
+    /** A client that has reached a broker. From then on it waits for brokers and controllers that restart. */
+    Client client() {
+        if (client == null) {
+            target().local().ifPresent(cluster -> new NodeProcesses(cluster, invocation).needOneRunning());
+            client = new Client(target().bootstrap(), "barnabas", Client.Limits.patient(0, RETRY_MS), security());
+            client.onLongWait(invocation.err()::println);
+            client.metadata(List.of(), false);
+            client.waitForBrokers(RETRY_MS);
+        }
+        return client;
+    }
+
+    /** Asks all nodes for their state. */
+    ClusterState state() {
+        var local = target().local();
+        if (local.isEmpty()) {
+            return new ClusterQuestions(Map.of(), security(), id -> null, invocation.err()::println)
+                    .ask(target().bootstrap());
+        }
+        var nodes = new NodeProcesses(local.get(), invocation);
+        nodes.needOneRunning();
+        var addresses = local.get().addresses(target().file().protocol());
+        return new ClusterQuestions(addresses, security(), nodes::age, invocation.err()::println)
+                .ask(List.copyOf(addresses.values()));
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+        }
+        if (security != null) {
+            security.close();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.barnabas.broker.tool.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+
+import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.Options;
+import io.barnabas.broker.tool.launch.Refusal;
+
+/** The commands start, stop and kill, which work on the processes of a cluster on this machine. */
+final class StartAndStop {
+    static final String SECURE = "--secure";
+
+    private StartAndStop() {}
+
+    static int start(ClusterCall call) throws IOException, InterruptedException {
+        var node = call.node();
+        var cluster = call.folder();
+        boolean isNew = createIfNew(cluster, call.options(), node, call.invocation());
+        int code = processes(call).start(node);
+        if (code == 0 && node.isEmpty() && Files.exists(cluster.adminFile())) {
+            call.invocation().out().print(new SecureCluster(cluster).nextSteps(isNew));
+        }
+        return code;
+    }
+
+    static int stop(ClusterCall call) throws IOException, InterruptedException {
+        processes(call).stop(call.node());
+        return 0;
+    }
+
+    static int kill(ClusterCall call) throws IOException, InterruptedException {
+        processes(call).kill(call.node().orElseThrow(() -> call.options().wrong("kill needs the number of a node.")));
+        return 0;
+    }
+
+    private static NodeProcesses processes(ClusterCall call) {
+        var cluster = call.folder();
+        cluster.need(call.node());
+        return new NodeProcesses(cluster, call.invocation());
+    }
+
+    /** Returns whether it has created the cluster. */
+    private static boolean createIfNew(LocalCluster cluster, Options options, Optional<Integer> node, Invocation call)
+            throws IOException, InterruptedException {
+        var nodes = options.value("--nodes");
+        var port = options.port(1);
+        boolean isSecure = options.has(SECURE);
+        if (!cluster.nodes().isEmpty()) {
+            if (nodes.isPresent() || port.isPresent()) {
+                throw new Refusal(
+                        "The cluster in " + cluster.home()
+                                + " already exists, so its nodes and ports cannot be changed. Leave out --nodes and --port, or choose another --data.");
+            }
+            if (isSecure && !SecureCluster.exists(cluster)) {
+                throw new Refusal("The cluster in " + cluster.home() + " was created without " + SECURE
+                        + ". Secure it as docs/security.md describes, or choose another --data.");
+            }
+            return false;
+        }
+        if (node.isPresent()) {
+            return false;
+        }
+        if (!List.of("1", "3", "5").contains(nodes.orElse("3"))) {
+            throw options.wrong("--nodes needs 1, 3 or 5, not " + nodes.orElseThrow()
+                    + ": more than half of the nodes must agree on the metadata.");
+        }
+        var ports = NodePorts.choose(Integer.parseInt(nodes.orElse("3")), isSecure, port, NodePorts::isFree);
+        if (!isSecure) {
+            cluster.create(ports);
+            return true;
+        }
+        if (call.isWatched()) {
+            call.err().println("Creating certificates ...");
+        }
+        new SecureCluster(cluster).create(ports);
+        return true;
+    }
+}
