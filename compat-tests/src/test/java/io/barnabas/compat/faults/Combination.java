@@ -34,7 +34,7 @@ record Combination(Fault fault, Target target) {
     }
 
     /** The roles of the nodes during the fault. */
-    private record Roles(Set<Integer> victims, int leader, Set<Integer> coordinators) {}
+    record Roles(Set<Integer> victims, int leader, Set<Integer> coordinators) {}
 
     private Roles roles(int controller) {
         int second = controller % Nodes.COUNT + 1;
@@ -50,7 +50,11 @@ record Combination(Fault fault, Target target) {
 
     /** @return a verdict for each kind of client */
     Map<String, Verdict> run(Nodes nodes, String name) throws Exception {
-        var roles = roles(nodes.controller());
+        return run(nodes, name, roles(nodes.controller()), Duration.ZERO);
+    }
+
+    /** Like the other {@code run}, with given roles, and with producers that pause after each step. */
+    Map<String, Verdict> run(Nodes nodes, String name, Roles roles, Duration pause) throws Exception {
         var replicas = new ArrayList<>(List.of(roles.leader()));
         IntStream.rangeClosed(1, Nodes.COUNT).filter(id -> id != roles.leader()).forEach(replicas::add);
         var entrance = nodes.entrance();
@@ -71,6 +75,7 @@ record Combination(Fault fault, Target target) {
                     workload, nodes.nameCoordinatedBy(roles.coordinators(), "__consumer_offsets", workload.topic)));
         }
 
+        workloads.values().forEach(workload -> workload.slowDown(pause));
         workloads.values().forEach(Workload::start);
         readers.forEach(Reader::start);
         sharers.start();

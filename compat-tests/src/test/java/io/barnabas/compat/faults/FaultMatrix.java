@@ -48,6 +48,9 @@ public final class FaultMatrix {
         HostsFile.useInThisJvm(home.resolve("hosts"));
         InThisJvm.quiet();
         var words = new ArrayList<>(List.of(args));
+        if (words.contains("--soak") || words.contains("--seed")) {
+            System.exit(Soak.run(words, home, results()));
+        }
         boolean again = words.remove("--again");
         boolean isSecure = words.remove("--secure");
         var selected = Combination.all().stream()
@@ -58,7 +61,7 @@ public final class FaultMatrix {
             Files.delete(home);
             System.exit(2);
         }
-        var results = Files.createDirectories(Path.of(System.getProperty("faults.results", "target/faults")));
+        var results = results();
         var passed = new Passed(results.resolve(isSecure ? "passed-secure.txt" : "passed.txt"));
         if (again) {
             passed.forget();
@@ -74,6 +77,10 @@ public final class FaultMatrix {
         }
         // End the process, because clients of a failed combination may still run.
         System.exit(exitCode);
+    }
+
+    private static Path results() throws IOException {
+        return Files.createDirectories(Path.of(System.getProperty("faults.results", "target/faults")));
     }
 
     /** @return number of failed combinations */
@@ -139,9 +146,13 @@ public final class FaultMatrix {
         return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 
-    /** Starts the cluster, and creates the topics of the coordinators with a first transaction. */
     private void startCluster(Setup setup) throws Exception {
         nodes = new Nodes(product, home.resolve("cluster-" + ++startedClusters), setup, security);
+        warmUp(nodes);
+    }
+
+    /** Creates the topics of the coordinators with a first transaction. */
+    static void warmUp(Nodes nodes) throws Exception {
         nodes.create(WARM_UP, Workload.PARTITIONS, List.of(1, 2, 3));
         var workload = new TransactionalWorkload(nodes.entrance(), WARM_UP, WARM_UP, WARM_UP);
         workload.start();

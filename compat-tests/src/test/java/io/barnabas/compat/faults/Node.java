@@ -182,6 +182,10 @@ final class Node implements AutoCloseable {
         return broker != null && broker.isAlive();
     }
 
+    long pid() {
+        return broker.pid();
+    }
+
     void start() throws IOException {
         var command = product.command(configFile(), List.of("-Xmx256m", hosts.jvmOption()), true);
         command.command().addAll(0, List.of("nsenter", "-n", "-t", Long.toString(namespace.pid())));

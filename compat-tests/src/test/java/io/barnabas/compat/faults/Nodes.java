@@ -98,6 +98,11 @@ final class Nodes implements AutoCloseable {
         return setup;
     }
 
+    /** The operator's client. */
+    Admin admin() {
+        return admin;
+    }
+
     Entrance entrance() {
         return new Entrance(nodes.stream().map(Node::address).collect(Collectors.joining(",")), security);
     }
@@ -139,8 +144,12 @@ final class Nodes implements AutoCloseable {
         var assignment = Stream.iterate(0, i -> i + 1)
                 .limit(partitions)
                 .collect(Collectors.toMap(partition -> partition, partition -> replicas));
-        admin.createTopics(List.of(new NewTopic(topic, assignment))).all().get(30, TimeUnit.SECONDS);
-        awaitEverywhere(topic);
+        create(new NewTopic(topic, assignment));
+    }
+
+    void create(NewTopic topic) throws Exception {
+        admin.createTopics(List.of(topic)).all().get(30, TimeUnit.SECONDS);
+        awaitEverywhere(topic.name());
     }
 
     void delete(Collection<String> topics) throws Exception {
@@ -185,7 +194,7 @@ final class Nodes implements AutoCloseable {
         throw new IllegalStateException("None of the nodes " + wanted + " leads a partition of " + topic);
     }
 
-    private Map<String, TopicDescription> describe(Collection<String> topics) throws Exception {
+    Map<String, TopicDescription> describe(Collection<String> topics) throws Exception {
         return admin.describeTopics(topics).allTopicNames().get(20, TimeUnit.SECONDS);
     }
 

@@ -31,7 +31,7 @@ final class PlainWorkload extends Workload {
                                 history.acknowledged(metadata.partition(), metadata.offset(), value);
                             }
                         });
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(Math.max(PAUSE_NANOS, pauseNanos()));
             }
             producer.flush();
         }

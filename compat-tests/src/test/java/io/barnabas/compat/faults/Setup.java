@@ -10,7 +10,24 @@ enum Setup {
     PROXIES(Map.of(
             "broker.session.timeout.ms", "9000",
             "controller.quorum.fetch.timeout.ms", "9000",
-            "replica.lag.time.max.ms", "9000"));
+            "replica.lag.time.max.ms", "9000")),
+    /** Whatever a node keeps for days by default, it keeps for minutes, so that a soak reaches a steady state. */
+    SOAK(Map.ofEntries(
+            Map.entry("log.retention.check.interval.ms", "10000"),
+            Map.entry("log.roll.ms", "60000"),
+            Map.entry("log.cleaner.delete.retention.ms", "120000"),
+            Map.entry("offsets.retention.minutes", "3"),
+            Map.entry("offsets.retention.check.interval.ms", "30000"),
+            Map.entry("producer.id.expiration.ms", "180000"),
+            Map.entry("producer.id.expiration.check.interval.ms", "30000"),
+            Map.entry("transactional.id.expiration.ms", "180000"),
+            Map.entry("transaction.remove.expired.transaction.cleanup.interval.ms", "30000"),
+            Map.entry("share.coordinator.state.topic.prune.interval.ms", "30000"),
+            Map.entry("metadata.log.max.record.bytes.between.snapshots", "262144"),
+            Map.entry("group.consumer.min.session.timeout.ms", "15000"),
+            Map.entry("group.consumer.session.timeout.ms", "15000"),
+            Map.entry("group.streams.min.session.timeout.ms", "15000"),
+            Map.entry("group.streams.session.timeout.ms", "15000")));
 
     private final Map<String, String> settings;
 

@@ -15,6 +15,11 @@ final class Shell {
     }
 
     static void run(List<String> command) throws IOException {
+        output(command);
+    }
+
+    /** Runs a command, and returns what it has printed. */
+    static String output(List<String> command) throws IOException {
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         var output = new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -23,6 +28,7 @@ final class Shell {
             if (status != 0) {
                 throw new IOException(String.join(" ", command) + " ended with " + status + ": " + output.strip());
             }
+            return output;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(e);

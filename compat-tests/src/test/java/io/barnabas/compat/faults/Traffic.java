@@ -47,6 +47,13 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
+    /** The errors that reached the clients' callers, who went on afterwards. */
+    public List<String> notes() {
+        return workloads.stream()
+                .flatMap(workload -> workload.history.notes().stream())
+                .toList();
+    }
+
     private static long position(Reader reader) {
         return reader.positions().values().stream().mapToLong(offset -> offset).sum();
     }

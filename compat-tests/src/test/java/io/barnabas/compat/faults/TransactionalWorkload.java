@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -43,6 +44,7 @@ final class TransactionalWorkload extends Workload {
                 while (!isStopped()) {
                     number++;
                     write(producer, number);
+                    LockSupport.parkNanos(pauseNanos());
                 }
             } catch (KafkaException e) {
                 // Continue with a new producer and the same transactional id, as applications do.

@@ -28,6 +28,7 @@ abstract class Workload {
     private final String isolationLevel;
     private final Thread thread;
     private volatile boolean stopped;
+    private volatile long pauseNanos;
 
     Workload(Entrance entrance, String topic, String isolationLevel) {
         this.entrance = entrance;
@@ -52,6 +53,15 @@ abstract class Workload {
 
     void start() {
         thread.start();
+    }
+
+    /** Makes the producer wait this long after each step. */
+    void slowDown(Duration pause) {
+        pauseNanos = pause.toNanos();
+    }
+
+    long pauseNanos() {
+        return pauseNanos;
     }
 
     boolean isStopped() {
