@@ -5,8 +5,10 @@ import java.util.Locale;
 /** What a node must not need more of as time passes. */
 enum Resource {
     HEAP("live heap", 1 << 20, true),
-    NATIVE("native memory", 8 << 20, true),
+    NATIVE("native memory", 4 << 20, true),
     DESCRIPTORS("descriptors", 10, false),
+    /** The open segments vary so much that they would hide a slow leak of sockets or of deleted files. */
+    NOT_OF_LOGS("not of logs", 5, false),
     THREADS("threads", 2, false);
 
     private final String title;
@@ -19,7 +21,7 @@ enum Resource {
         this.isBytes = isBytes;
     }
 
-    /** The increase that counts as noise; see {@link Growth}. */
+    /** The fixed part of the increase that {@link Growth} allows. */
     long allowance() {
         return allowance;
     }

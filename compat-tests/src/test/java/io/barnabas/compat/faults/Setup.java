@@ -15,6 +15,7 @@ enum Setup {
     SOAK(Map.ofEntries(
             Map.entry("log.retention.check.interval.ms", "10000"),
             Map.entry("log.roll.ms", "60000"),
+            Map.entry("log.cleaner.min.cleanable.ratio", "0.1"),
             Map.entry("log.cleaner.delete.retention.ms", "120000"),
             Map.entry("offsets.retention.minutes", "3"),
             Map.entry("offsets.retention.check.interval.ms", "30000"),

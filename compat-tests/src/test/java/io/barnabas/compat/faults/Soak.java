@@ -30,6 +30,8 @@ final class Soak {
     private static final String ROUND = FaultMatrix.RUN + "-round-";
     /** Of the rounds' producers, after each record or transaction. */
     private static final Duration PAUSE = Duration.ofMillis(200);
+    /** Before a sample, so that the nodes have deleted the round's files. It also keeps the load light. */
+    private static final Duration REST = Duration.ofSeconds(15);
 
     private final SoakOptions options;
     private final Nodes nodes;
@@ -126,6 +128,7 @@ final class Soak {
                 balancing.finish();
                 residents.awaitProgress();
                 deleteShareGroups();
+                TimeUnit.MILLISECONDS.sleep(REST.toMillis());
                 var totals = new SoakReport.Totals(
                         round, residents.records(), residents.checkRetention(), table.check(), balancing.moved());
                 report.add(totals, measure(report.elapsed()));
@@ -160,11 +163,11 @@ final class Soak {
         });
     }
 
-    /** Keeps two histograms of the heap, whose difference shows what has grown. */
+    /** Keeps the details of two samples, whose difference shows what has grown. */
     private Usage measure(Duration elapsed) throws IOException {
-        var usage = Usage.of(nodes.node(Strike.SURVIVOR).pid(), home);
+        var usage = Usage.of(nodes.node(Strike.SURVIVOR), home);
         boolean isEarly = elapsed.compareTo(options.length().dividedBy(4)) < 0;
-        Files.writeString(results.resolve(isEarly ? "heap-after-first-quarter.txt" : "heap-at-end.txt"), usage.details());
+        Files.writeString(results.resolve(isEarly ? "after-first-quarter.txt" : "at-end.txt"), usage.details());
         note("    " + usage.values());
         return usage;
     }

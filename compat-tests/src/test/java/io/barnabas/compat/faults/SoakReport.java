@@ -16,7 +16,7 @@ final class SoakReport {
     /** The first quarter of a shorter run ends before the nodes have begun to expire what they keep for minutes. */
     private static final Duration SHORTEST_JUDGED = Duration.ofMinutes(30);
 
-    private static final String LINE = "%6s %6s %8s %8s %9s %6s %10s %13s %11s %7s %5s  %s%n";
+    private static final String LINE = "%6s %6s %8s %8s %9s %6s %10s %13s %11s %11s %7s %5s  %s%n";
     private static final String ROW = "%-14s %12s %12s %12s %12s  %s%n";
     private static final double TICKS_PER_SECOND = 100;
 
@@ -45,6 +45,7 @@ final class SoakReport {
                 Resource.HEAP,
                 Resource.NATIVE,
                 Resource.DESCRIPTORS,
+                Resource.NOT_OF_LOGS,
                 Resource.THREADS,
                 "cores",
                 "faults");
@@ -79,6 +80,7 @@ final class SoakReport {
                 latest(Resource.HEAP),
                 latest(Resource.NATIVE),
                 latest(Resource.DESCRIPTORS),
+                latest(Resource.NOT_OF_LOGS),
                 latest(Resource.THREADS),
                 String.format(Locale.ROOT, "%.2f", (ticks - before) / TICKS_PER_SECOND / 60),
                 String.join(", ", ofThisMinute));
@@ -100,11 +102,10 @@ final class SoakReport {
                 totals.expired(), totals.compacted(), totals.moved());
         System.out.printf(ROW, "node " + Strike.SURVIVOR, "2nd quarter", "3rd quarter", "4th quarter", "may add", "");
         samples.forEach((resource, all) -> {
-            var allowance = resource.show(resource.allowance());
             var growth = Growth.of(all, run, resource.allowance()).orElse(null);
             if (run.compareTo(SHORTEST_JUDGED) < 0) {
                 var why = "not judged in less than " + SHORTEST_JUDGED.toMinutes() + " minutes";
-                System.out.printf(ROW, resource, "-", "-", latest(resource), allowance, why);
+                System.out.printf(ROW, resource, "-", "-", latest(resource), "-", why);
             } else if (growth == null) {
                 anomalies.add(resource + ": a quarter has fewer than " + Growth.FEWEST_SAMPLES + " samples");
             } else {
@@ -114,7 +115,7 @@ final class SoakReport {
                         resource.show(growth.second()),
                         resource.show(growth.third()),
                         resource.show(growth.last()),
-                        allowance,
+                        resource.show(growth.allowance()),
                         growth.grows() ? "GROWS" : "does not grow");
                 if (growth.grows()) {
                     anomalies.add(resource + " grew by " + resource.show(growth.last() - growth.second()));

@@ -26,21 +26,29 @@ import org.junit.jupiter.api.io.TempDir;
 /** Shows that the rules of a soak find what they are meant to find, and nothing else. */
 class SoakRulesTest {
     private static final Duration RUN = Duration.ofMinutes(90);
-    private static final int ROUNDS = 135;
+    private static final int ROUNDS = 90;
     private static final int SEEDS = 100;
+    private static final long MIB = 1 << 20;
+    /** How far the samples of a real node scatter. */
+    private static final Map<Resource, Long> SCATTER = Map.of(
+            Resource.HEAP, MIB,
+            Resource.NATIVE, 12 * MIB,
+            Resource.DESCRIPTORS, 60L,
+            Resource.NOT_OF_LOGS, 10L,
+            Resource.THREADS, 12L);
 
-    /** Noise as large as the allowance, a peak in every tenth round, and a first quarter in which the figure doubles. */
+    /** A figure that doubles in the first quarter, scatters, and has a peak in every tenth round. */
     private static Growth growth(Resource resource, int seed, IntToDoubleFunction leaked) {
         var random = new Random(seed);
-        long allowance = resource.allowance();
+        long scatter = SCATTER.get(resource);
         var samples = new ArrayList<Growth.Sample>();
         for (int round = 1; round <= ROUNDS; round++) {
-            double level = 10.0 * allowance * (1 + Math.min(1, 4.0 * round / ROUNDS));
-            double noise = allowance * (random.nextDouble() + (random.nextInt(10) == 0 ? 20 : 0));
+            double level = 10.0 * scatter * (1 + Math.min(1, 4.0 * round / ROUNDS));
+            double noise = scatter * (random.nextDouble() + (round % 10 == 0 ? 20 : 0));
             var at = RUN.multipliedBy(round).dividedBy(ROUNDS);
             samples.add(new Growth.Sample(at, (long) (level + noise + leaked.applyAsDouble(round))));
         }
-        return Growth.of(samples, RUN, allowance).orElseThrow();
+        return Growth.of(samples, RUN, resource.allowance()).orElseThrow();
     }
 
     @Test
@@ -55,7 +63,11 @@ class SoakRulesTest {
     @Test
     void aLeakFarBelowTheNoiseOfOneRoundIsGrowth() {
         var perRound = Map.of(
-                Resource.HEAP, 30_000.0, Resource.NATIVE, 250_000.0, Resource.DESCRIPTORS, 0.3, Resource.THREADS, 0.08);
+                Resource.HEAP, 0.05 * MIB,
+                Resource.NATIVE, 0.4 * MIB,
+                Resource.DESCRIPTORS, 2.0,
+                Resource.NOT_OF_LOGS, 0.35,
+                Resource.THREADS, 0.35);
         perRound.forEach((resource, leak) -> {
             for (int seed = 0; seed < SEEDS; seed++) {
                 assertTrue(growth(resource, seed, round -> leak * round).grows(), resource + ", seed " + seed);
@@ -65,7 +77,7 @@ class SoakRulesTest {
 
     @Test
     void aLeakThatBeginsLateIsGrowth() {
-        assertTrue(growth(Resource.DESCRIPTORS, 0, round -> Math.max(0, round - 95)).grows());
+        assertTrue(growth(Resource.THREADS, 0, round -> Math.max(0, round - 60)).grows());
     }
 
     @Test

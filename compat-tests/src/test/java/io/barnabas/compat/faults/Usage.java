@@ -3,6 +3,8 @@ package io.barnabas.compat.faults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * The resources of a JVM at one moment, measured from outside.
  *
- * @param details the output of {@code jcmd}, whose histogram of classes shows what has grown
+ * @param details the classes on the heap, the descriptors and the threads, which show what has grown
  */
 record Usage(Map<Resource, Long> values, String details) {
     private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
@@ -23,7 +25,8 @@ record Usage(Map<Resource, Long> values, String details) {
     private static final Pattern OWN_PAGES = Pattern.compile("^(?:Anonymous|Swap): +(\\d+) kB");
 
     /** Causes a full garbage collection in the process. */
-    static Usage of(long pid, Path scratch) throws IOException {
+    static Usage of(Node node, Path scratch) throws IOException {
+        long pid = node.pid();
         var commands = Files.write(
                 scratch.resolve("jcmd.txt"), List.of("GC.class_histogram", "GC.heap_info", "Compiler.codecache"));
         var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
@@ -37,9 +40,20 @@ record Usage(Map<Resource, Long> values, String details) {
         var values = new EnumMap<Resource, Long>(Resource.class);
         values.put(Resource.HEAP, Long.parseLong(live.group(1)));
         values.put(Resource.NATIVE, nativeBytes(details, Files.readAllLines(process.resolve("smaps"))));
-        values.put(Resource.DESCRIPTORS, entries(process.resolve("fd")));
-        values.put(Resource.THREADS, entries(process.resolve("task")));
-        return new Usage(values, details);
+        var descriptors = describe(process.resolve("fd"), link -> Files.readSymbolicLink(link).toString());
+        long ofLogs = descriptors.stream()
+                .filter(file -> !file.endsWith(" (deleted)"))
+                .filter(file -> node.logDirs().stream().anyMatch(dir -> file.startsWith(dir + "/")))
+                .distinct()
+                .count();
+        var threads = describe(process.resolve("task"), task -> Files.readString(task.resolve("comm")).strip());
+        values.put(Resource.DESCRIPTORS, (long) descriptors.size());
+        values.put(Resource.NOT_OF_LOGS, descriptors.size() - ofLogs);
+        values.put(Resource.THREADS, (long) threads.size());
+        return new Usage(
+                values,
+                details + "\nDescriptors:\n" + String.join("\n", descriptors) + "\n\nThreads:\n"
+                        + String.join("\n", threads) + "\n");
     }
 
     /**
@@ -71,9 +85,25 @@ record Usage(Map<Resource, Long> values, String details) {
         return Long.parseUnsignedLong(hex, 16);
     }
 
-    private static long entries(Path directory) throws IOException {
-        try (var entries = Files.list(directory)) {
-            return entries.count();
+    private interface Description {
+        String of(Path entry) throws IOException;
+    }
+
+    private static List<String> describe(Path directory, Description description) throws IOException {
+        var found = new ArrayList<String>();
+        try (var entries = Files.newDirectoryStream(directory)) {
+            for (var entry : entries) {
+                try {
+                    found.add(description.of(entry));
+                } catch (IOException e) {
+                    // A descriptor may be closed, and a thread may end, while the directory is read.
+                    if (Files.exists(entry)) {
+                        found.add(e.toString());
+                    }
+                }
+            }
         }
+        Collections.sort(found);
+        return found;
     }
 }
