@@ -13,6 +13,10 @@ enum Setup {
             "replica.lag.time.max.ms", "9000")),
     /** Whatever a node keeps for days by default, it keeps for minutes, so that a soak reaches a steady state. */
     SOAK(Map.ofEntries(
+            Map.entry("auto.balance.interval.ms", "1000"),
+            Map.entry("auto.balance.stable.ms", "3000"),
+            Map.entry("auto.balance.pause.ms", "5000"),
+            Map.entry("auto.balance.absent.ms", "10000"),
             Map.entry("log.retention.check.interval.ms", "10000"),
             Map.entry("log.roll.ms", "60000"),
             Map.entry("log.cleaner.min.cleanable.ratio", "0.1"),
