@@ -113,4 +113,9 @@ public final class ConfigTable {
         }
         return tables;
     }
+
+    /** Finds a broker key for an append or subtraction. Kafka does not find its keys for run time only there. */
+    public static Optional<ConfigDefinition> ofBrokerChange(String name) {
+        return BROKER.find(name).or(() -> BROKER_DYNAMIC_ONLY.find(name).filter(ConfigDefinition::own));
+    }
 }

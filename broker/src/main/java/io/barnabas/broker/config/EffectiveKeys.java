@@ -294,6 +294,9 @@ public final class EffectiveKeys {
             "unclean.leader.election.enable",
             "unclean.leader.election.interval.ms");
 
+    /** Keys in which the commands that move replicas keep their state. Brokers only store them. */
+    private static final Set<String> OF_COMMANDS = Set.of("balance.commands", "balance.note");
+
     /** Effective broker keys that can be set at run time only. */
     public static final Set<String> RUN_TIME_ONLY = Set.of(
             "follower.replication.throttled.rate",
@@ -357,7 +360,7 @@ public final class EffectiveKeys {
 
     /** Whether this broker key has any effect, in the file or at run time. */
     public static boolean isEffective(String name) {
-        return BROKER.contains(name) || RUN_TIME_ONLY.contains(name);
+        return BROKER.contains(name) || RUN_TIME_ONLY.contains(name) || OF_COMMANDS.contains(name);
     }
 
     /** Whether a dynamic config of this name, which may have the prefix of a listener, has any effect. */

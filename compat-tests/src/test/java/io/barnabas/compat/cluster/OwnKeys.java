@@ -12,6 +12,8 @@ public final class OwnKeys {
             "admin.page.records",
             "allow.everyone.if.no.acl.found",
             "allow.unenforced.security.settings",
+            "balance.commands",
+            "balance.note",
             "cluster.id",
             "durability",
             "fast.failover.enable",

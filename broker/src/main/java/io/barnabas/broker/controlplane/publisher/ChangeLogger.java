@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.MoveNotes;
 import io.barnabas.broker.config.EffectiveKeys;
 import io.barnabas.broker.config.TopicConfigs;
 import io.barnabas.broker.controlplane.ShownValues;
@@ -125,6 +126,8 @@ public final class ChangeLogger {
         var changes = new ArrayList<String>();
         var keys = new TreeSet<>(before.keySet());
         keys.addAll(after.keySet());
+        // A command that moves replicas rewrites it every few seconds.
+        keys.remove(MoveNotes.NOTE);
         for (var key : keys) {
             var old = before.get(key);
             var now = after.get(key);

@@ -70,7 +70,7 @@ public final class TableConfigRules implements ConfigRules {
     private static Optional<ConfigDefinition> definition(ResourceType type, String key) {
         return switch (type) {
             case TOPIC -> ConfigTable.TOPIC.find(key);
-            case BROKER -> ConfigTable.BROKER.find(key);
+            case BROKER -> ConfigTable.ofBrokerChange(key);
             case GROUP -> ConfigTable.GROUP.find(key);
             case CLIENT_METRICS -> ConfigTable.CLIENT_METRICS.find(key);
             case BROKER_LOGGER -> Optional.empty();

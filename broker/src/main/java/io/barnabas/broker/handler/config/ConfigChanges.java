@@ -154,7 +154,7 @@ final class ConfigChanges {
             case ConfigChange.SET -> values.put(item.name(), item.value());
             case ConfigChange.DELETE -> values.remove(item.name());
             case ConfigChange.APPEND, ConfigChange.SUBTRACT -> {
-                var key = ConfigTable.BROKER.find(item.name()).orElse(null);
+                var key = ConfigTable.ofBrokerChange(item.name()).orElse(null);
                 if (key == null) {
                     return Outcome.invalidConfig("Unknown config name: " + item.name());
                 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -14,6 +15,8 @@ import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
+import io.barnabas.broker.tool.balance.MoveOptions;
+import io.barnabas.broker.tool.balance.Replicate;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -29,6 +32,9 @@ final class TopicCommands {
     private static final String IF_NOT_EXISTS = "if-not-exists";
     private static final String IF_EXISTS = "if-exists";
     private static final String INTERNAL = "internal";
+    private static final String ALL_TOPICS = "all";
+    private static final String RATE = "rate";
+    private static final String YES = "yes";
 
     static final List<Command> ALL = List.of(
             new Command("topic list", "", "Lists the topics.", TopicCommands::listOptions, TopicCommands::list),
@@ -46,6 +52,12 @@ final class TopicCommands {
                     "Gives a topic more partitions. Keys may then belong to other partitions than before.",
                     parser -> {},
                     TopicCommands::grow),
+            new Command(
+                    "topic replicate",
+                    "[TOPIC...]",
+                    "Changes the number of replicas of topics. Without --yes, it only shows the plan.",
+                    TopicCommands::replicateOptions,
+                    TopicCommands::replicate),
             new Command(
                     "topic delete",
                     "TOPIC...",
@@ -216,6 +228,31 @@ final class TopicCommands {
         call.topics().existing(name);
         new TopicAdmin(call.client()).grow(name, partitions, List.of());
         call.out().println("Topic " + name + " has " + partitions + " partitions now.");
+    }
+
+    private static void replicateOptions(OptionParser parser) {
+        parser.acceptsAll(List.of(REPLICAS, KAFKAS_NAME_FOR_REPLICAS), "how many replicas each partition gets")
+                .withRequiredArg()
+                .describedAs("N");
+        parser.accepts(ALL_TOPICS, "all topics, also the internal ones");
+        parser.accepts(RATE, "how much each broker may copy in a second, such as 500K; 50M if not given")
+                .withRequiredArg()
+                .describedAs("BYTES");
+        parser.accepts(YES, "carries out the plan");
+        Call.json(parser);
+    }
+
+    private static void replicate(Call call) {
+        if (call.has(ALL_TOPICS) != call.words().isEmpty()) {
+            throw new IllegalArgumentException("Name either topics or --all.");
+        }
+        int replicas = call.number(REPLICAS).orElseThrow(() -> new IllegalArgumentException("--replicas is missing."));
+        if (replicas < 1) {
+            throw new IllegalArgumentException("--replicas needs 1 or more, not " + replicas + ".");
+        }
+        var rate = call.value(RATE).map(MoveOptions::rate).orElse(OptionalLong.empty());
+        call.endWith(new Replicate(call.client(), call.words(), replicas)
+                .run(call.streams(), new MoveOptions(call.has(YES), call.wantsJson(), rate)));
     }
 
     /** Stops at the first topic that fails, and names those behind it. */

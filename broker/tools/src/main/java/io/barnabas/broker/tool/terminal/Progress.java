@@ -20,9 +20,15 @@ public final class Progress {
     public void at(long count) {
         if (watched && System.nanoTime() - next >= 0) {
             next = System.nanoTime() + INTERVAL_NS;
-            String line = String.format("%,d records ...", count);
+            show(String.format("%,d records ...", count));
+        }
+    }
+
+    /** Overwrites the line at once, if a person watches it. The text must be the program's own. */
+    public void show(String line) {
+        if (watched) {
             width = Math.max(width, line.length());
-            to.print("\r" + line);
+            to.print("\r" + line + " ".repeat(width - line.length()));
             to.flush();
         }
     }
@@ -31,6 +37,7 @@ public final class Progress {
     public void end() {
         if (width > 0) {
             to.print("\r" + " ".repeat(width) + "\r");
+            width = 0;
             to.flush();
         }
     }

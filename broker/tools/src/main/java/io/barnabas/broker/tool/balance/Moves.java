@@ -1,0 +1,234 @@
+package io.barnabas.broker.tool.balance;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.Reassignments;
+import io.barnabas.broker.client.Reassignments.Ongoing;
+import io.barnabas.broker.client.balance.Move;
+import io.barnabas.broker.client.balance.Plan;
+import io.barnabas.broker.text.Size;
+import io.barnabas.protocol.TopicPartition;
+
+/** Starts, watches and takes back the reassignments of one command, a portion at a time. */
+final class Moves {
+    private static final int FIRST_POLL_MS = 25;
+    /** A broker's metadata may lag behind the controller's list of reassignments for a moment. */
+    private static final int DOUBTS = 3;
+
+    private final Client client;
+    private final Reassignments reassignments;
+    private final Claim claim;
+    private final Throttle throttle;
+    private final Retries retries;
+    private final Report report;
+    private final Pace pace;
+    private final Tally tally;
+    private final long wantedRate;
+
+    Moves(Client client, Claim claim, Throttle throttle, Retries retries, Report report, Pace pace, long wantedRate) {
+        this.client = client;
+        reassignments = new Reassignments(client);
+        this.claim = claim;
+        this.throttle = throttle;
+        this.retries = retries;
+        this.report = report;
+        this.pace = pace;
+        this.wantedRate = wantedRate;
+        tally = new Tally();
+    }
+
+    Tally tally() {
+        return tally;
+    }
+
+    /** The noted moves that are under way. */
+    List<Move> own() {
+        var ongoing = retries.get(reassignments::list);
+        return claim.note().moves().stream().filter(move -> runs(move, ongoing)).toList();
+    }
+
+    private static boolean runs(Move move, Map<TopicPartition, Ongoing> ongoing) {
+        var found = ongoing.get(Look.id(move));
+        return found != null && found.after().equals(move.after());
+    }
+
+    /** Finishes the moves of an earlier command. One to a leaving broker is taken back, as that may be dead. */
+    void resume(Set<Integer> leaving) {
+        var own = own();
+        cancel(own.stream()
+                .filter(move -> !Collections.disjoint(move.added(), leaving))
+                .toList());
+        var rest = own.stream()
+                .filter(move -> Collections.disjoint(move.added(), leaving))
+                .toList();
+        if (!rest.isEmpty()) {
+            report.notice("Continuing " + Report.count(rest.size(), "move") + " of an earlier command.");
+            throttle.setRate(wantedRate);
+            watch(throttle.prepare(rest), true);
+        }
+        throttle.restoreTopics();
+    }
+
+    /** Waits until no reassignment is under way. */
+    void awaitOthers() {
+        while (true) {
+            List<Move> others = new ArrayList<>();
+            retries.get(reassignments::list)
+                    .forEach((id, found) ->
+                            others.add(new Move(id.topic(), id.partition(), found.before(), found.after(), 0, "")));
+            if (others.isEmpty()) {
+                return;
+            }
+            report.notice("Waiting for reassignments that somebody else began: " + Hindrances.names(others) + " ...");
+            watch(others, false);
+        }
+    }
+
+    /**
+     * Carries out the moves of a plan. Those that the cluster has outdated, or that need a broker that is down now, are
+     * left to the next plan.
+     */
+    void carryOut(Plan plan) {
+        tally.ahead(plan.moves());
+        for (var portion : Portions.of(plan.moves(), pace)) {
+            awaitOthers();
+            var look = retries.get(() -> Look.at(client, portion));
+            var possible = portion.stream().filter(move -> isPossible(move, look)).toList();
+            tally.begin(portion);
+            if (possible.isEmpty()) {
+                continue;
+            }
+            if (throttle.rate() == 0) {
+                throttle.setRate(wantedRate);
+            }
+            throttle.cover(look.brokers().keySet());
+            watch(start(throttle.prepare(possible)), true);
+            throttle.restoreTopics();
+        }
+    }
+
+    private static boolean isPossible(Move move, Look look) {
+        return look.leader(move) >= 0
+                && look.partitions().get(Look.id(move)).all().equals(move.before())
+                && look.brokers().keySet().containsAll(look.awaited(move));
+    }
+
+    /** Returns the moves that have begun. A reassignment that is under way is never replaced, not even by itself. */
+    private List<Move> start(List<Move> moves) {
+        Set<Move> begun = new LinkedHashSet<>();
+        claim.change(() -> {
+            var ongoing = reassignments.list();
+            var now = Look.partitions(client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
+            Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+            for (var move : moves) {
+                var id = Look.id(move);
+                if (!ongoing.containsKey(id) && now.containsKey(id) && now.get(id).all().equals(move.before())) {
+                    targets.put(id, move.after());
+                    begun.add(move);
+                }
+            }
+            reassignments.start(targets);
+        });
+        return List.copyOf(begun);
+    }
+
+    private void watch(List<Move> moves, boolean areOwn) {
+        List<Move> unfinished = new ArrayList<>(moves);
+        var growth = new Growth();
+        var hindrances = new Hindrances(pace.stuckMs());
+        var counter = areOwn ? tally : new Tally();
+        int doubts = 0;
+        for (int pauseMs = FIRST_POLL_MS; !unfinished.isEmpty(); pauseMs = Math.min(2 * pauseMs, pace.pollMs())) {
+            retries.pause(doubts > 0 ? pace.pollMs() : pauseMs);
+            claim.keep();
+            var ongoing = retries.get(reassignments::list);
+            var look = retries.get(() -> Look.at(client, moves));
+            List<Move> undone = new ArrayList<>();
+            for (var move : List.copyOf(unfinished)) {
+                var replicas = look.partitions().get(Look.id(move));
+                if (runs(move, ongoing)) {
+                    continue;
+                }
+                if (areOwn && replicas != null && !replicas.all().equals(move.after())) {
+                    undone.add(move);
+                } else if (!areOwn || !isCatchingUp(move, look)) {
+                    unfinished.remove(move);
+                    counter.done(move, look);
+                }
+            }
+            doubts = undone.isEmpty() ? 0 : doubts + 1;
+            if (doubts > DOUBTS) {
+                throw new Stop(
+                        Stop.Why.CANCELLED,
+                        "Somebody else has cancelled or changed the move of " + Hindrances.names(undone) + ".");
+            }
+            growth.add(look);
+            if (!unfinished.isEmpty()) {
+                if (areOwn) {
+                    throttle.cover(look.brokers().keySet());
+                    adjustRate(growth.used(moves));
+                }
+                hindrances.news(unfinished, look, growth).forEach(report::notice);
+                report.progress(counter.at(unfinished, look), areOwn ? throttle.rate() : 0);
+            }
+        }
+    }
+
+    /** If the request that adds replicas arrives twice, the controller ends the move before they are in sync. */
+    private static boolean isCatchingUp(Move move, Look look) {
+        return look.leader(move) >= 0
+                && look.awaited(move).stream()
+                        .anyMatch(id -> move.added().contains(id) && look.brokers().containsKey(id));
+    }
+
+    private void adjustRate(long used) {
+        long current = throttle.rate();
+        long next = Growth.next(wantedRate, current, used);
+        throttle.setRate(next);
+        if (next > current) {
+            report.notice("New records alone need " + new Size(used) + "/s, so the moves would not finish at "
+                    + new Size(current) + "/s. The throttle is " + new Size(next) + "/s while that lasts.");
+        }
+    }
+
+    /** Takes moves back. */
+    void cancel(List<Move> moves) {
+        if (moves.isEmpty()) {
+            return;
+        }
+        claim.change(() -> {
+            var ongoing = reassignments.list();
+            reassignments.cancel(moves.stream()
+                    .filter(move -> runs(move, ongoing))
+                    .map(Look::id)
+                    .toList());
+        });
+        restoreOrder(moves);
+    }
+
+    /** A cancelled move leaves the old replicas in another order, and thus with another preferred leader. */
+    private void restoreOrder(List<Move> moves) {
+        claim.change(() -> {
+            var ongoing = reassignments.list();
+            var now = Look.partitions(client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
+            Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+            for (var move : moves) {
+                var id = Look.id(move);
+                if (!move.onlyReorders()
+                        && !ongoing.containsKey(id)
+                        && now.containsKey(id)
+                        && Set.copyOf(now.get(id).all()).equals(Set.copyOf(move.before()))) {
+                    targets.put(id, move.before());
+                }
+            }
+            reassignments.start(targets);
+        });
+    }
+}

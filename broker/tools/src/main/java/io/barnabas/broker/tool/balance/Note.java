@@ -1,0 +1,122 @@
+package io.barnabas.broker.tool.balance;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.client.MoveNotes;
+import io.barnabas.broker.client.OwnConfigs.Setting;
+import io.barnabas.broker.client.balance.Move;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+
+/**
+ * What a command must undo, as it is stored in the cluster.
+ *
+ * @param command the name of the command that wrote it
+ * @param timeMs when it did, by its own clock
+ * @param earlier the values that settings had before the command changed them; empty if they had none
+ * @param moves the reassignments that the command may have begun
+ */
+record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier, List<Move> moves) {
+    /** A config may have 32,767 characters. The rest is for the rates of brokers, which are added later. */
+    static final int MAX_CHARS = 24_000;
+
+    Note {
+        earlier = Map.copyOf(earlier);
+        moves = List.copyOf(moves);
+    }
+
+    static Note empty(String command) {
+        return new Note(command, 0, Map.of(), List.of());
+    }
+
+    /** Adds settings. For one that is noted already, the older value stays, because the newer one is ours. */
+    Note with(Map<Setting, Optional<String>> values) {
+        Map<Setting, Optional<String>> all = new HashMap<>(values);
+        all.putAll(earlier);
+        return new Note(command, timeMs, all, moves);
+    }
+
+    Note without(Collection<Setting> settings) {
+        Map<Setting, Optional<String>> rest = new HashMap<>(earlier);
+        settings.forEach(rest::remove);
+        return new Note(command, timeMs, rest, moves);
+    }
+
+    Note withMoves(List<Move> newMoves) {
+        return new Note(command, timeMs, earlier, newMoves);
+    }
+
+    Note signed(String newCommand, long newTimeMs) {
+        return new Note(newCommand, newTimeMs, earlier, moves);
+    }
+
+    /** Entries with semicolons between them. Neither names of topics nor the noted values can contain one. */
+    String text() {
+        var entries = new TreeSet<String>();
+        earlier.forEach((setting, value) -> entries.add((setting.isOfTopic() ? "topic " : "broker ") + setting.name()
+                + " " + setting.key() + value.map(" "::concat).map(text -> text + "|").orElse("")));
+        moves.forEach(move -> entries.add(
+                "move " + move.topic() + " " + move.index() + " " + ids(move.before()) + " " + ids(move.after())));
+        return "by " + timeMs + " " + command
+                + entries.stream().map(";"::concat).collect(Collectors.joining());
+    }
+
+    private static String ids(List<Integer> ids) {
+        return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    private static List<Integer> ids(String text) {
+        return Stream.of(text.split(",", -1)).map(Integer::valueOf).toList();
+    }
+
+    /** Reads what {@link #text} has written, and throws ApiException for anything else. */
+    static Note parse(String text) {
+        try {
+            var entries = List.of(text.split(";", -1));
+            var head = entries.get(0).split(" ", 3);
+            Map<Setting, Optional<String>> earlier = new HashMap<>();
+            List<Move> moves = new ArrayList<>();
+            entries.stream().skip(1).forEach(entry -> parse(entry, earlier, moves));
+            return new Note(head[2], Long.parseLong(head[1]), earlier, moves);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new ApiException(
+                    ErrorCode.INVALID_CONFIG,
+                    "The config " + MoveNotes.NOTE + " of all brokers cannot be read. If no newer version of this"
+                            + " command wrote it, delete it, and check the replication throttles.");
+        }
+    }
+
+    private static void parse(String entry, Map<Setting, Optional<String>> earlier, List<Move> moves) {
+        if (entry.startsWith("move ")) {
+            var words = entry.split(" ", 5);
+            moves.add(new Move(words[1], Integer.parseInt(words[2]), ids(words[3]), ids(words[4]), 0, ""));
+            return;
+        }
+        var words = entry.split(" ", 4);
+        var setting =
+                switch (words[0]) {
+                    case "topic" -> Setting.ofTopic(words[1], words[2]);
+                    case "broker" ->
+                        words[1].isEmpty()
+                                ? Setting.ofAllBrokers(words[2])
+                                : Setting.ofBroker(Integer.parseInt(words[1]), words[2]);
+                    default -> throw new IllegalArgumentException(entry);
+                };
+        // Whoever may write the note must not get other configs changed with the rights of the next user.
+        if (!Throttle.changes(setting)) {
+            throw new IllegalArgumentException(entry);
+        }
+        // A bar ends each value, so that an empty one survives trimming.
+        earlier.put(
+                setting,
+                words.length < 4 ? Optional.empty() : Optional.of(words[3].substring(0, words[3].lastIndexOf('|'))));
+    }
+}
