@@ -84,6 +84,7 @@ final class BrokerHandlers {
                 context.telemetry(),
                 groups.coordinator().rebalances(),
                 new ShareReports(shareFetch::snapshots, cluster, clock::nowMs),
+                context.controller(),
                 () -> Build.read().version(),
                 clock::nanoTime));
         return new HandlerRegistry(all, authorizer);

@@ -8,6 +8,7 @@ import io.barnabas.broker.admin.AdminEndpoints;
 import io.barnabas.broker.admin.ElectionMetrics;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
+import io.barnabas.broker.balance.DiskReporter;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
@@ -72,6 +73,7 @@ public final class BrokerServer implements AutoCloseable {
     private GroupsPart groups;
     private TransactionsPart transactions;
     private FullDisks fullDisks;
+    private DiskReporter diskReporter;
     private MissingReplicas missing;
     private HandlerRegistry handlers;
 
@@ -161,6 +163,7 @@ public final class BrokerServer implements AutoCloseable {
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
                 readers);
+        diskReporter = parts.add(new DiskReporter(config, lifecycle::epoch, logs, controller, timer, readers));
         handlers = BrokerHandlers.forClients(
                 context, replicas, groups, transactions, share, shareFetch, autoTopics, parts, authorizer);
         logs.checkSpace();
@@ -193,6 +196,7 @@ public final class BrokerServer implements AutoCloseable {
                 share::apply,
                 cluster()::apply,
                 lifecycle::apply,
+                diskReporter::apply,
                 new ChangeLogger()::apply,
                 new ElectionMetrics(telemetry)::apply,
                 replicas::configureCompaction,
@@ -217,6 +221,7 @@ public final class BrokerServer implements AutoCloseable {
         // Report a failed directory at once, so that the controller elects other leaders for its partitions.
         logs.whenDirectoryFails(() -> environment.readThreads().execute(lifecycle::sendHeartbeat));
         fullDisks.watch();
+        diskReporter.start();
         replicas.serve();
         environment.serve(handlers, logs.maxOpenFiles() - logs.openFiles());
         serving = true;

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.balance.AutoBalance;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
@@ -26,9 +27,11 @@ import io.barnabas.broker.handler.controller.AbandonHistoryHandler;
 import io.barnabas.broker.handler.controller.AllocateProducerIdsHandler;
 import io.barnabas.broker.handler.controller.AlterPartitionHandler;
 import io.barnabas.broker.handler.controller.AssignReplicasToDirsHandler;
+import io.barnabas.broker.handler.controller.BalanceReportHandler;
 import io.barnabas.broker.handler.controller.BrokerHeartbeatHandler;
 import io.barnabas.broker.handler.controller.BrokerRegistrationHandler;
 import io.barnabas.broker.handler.controller.ControllerRegistrationHandler;
+import io.barnabas.broker.handler.controller.DiskUsageHandler;
 import io.barnabas.broker.handler.controller.ForwardToControllerHandler;
 import io.barnabas.broker.handler.controller.FullLogDirsHandler;
 import io.barnabas.broker.handler.security.SecurityHandlers;
@@ -64,6 +67,7 @@ final class ControllerHandlers {
     static HandlerRegistry all(
             BrokerConfig config,
             Controller controller,
+            AutoBalance balance,
             Supplier<QuorumState> quorum,
             Cluster cluster,
             QuorumMember self,
@@ -100,6 +104,8 @@ final class ControllerHandlers {
         handlers.add(new AssignReplicasToDirsHandler(call(controller::assignReplicasToDirs)));
         handlers.addAll(SecurityHandlers.ofController(config, controller, cluster, clock));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
+        handlers.add(new DiskUsageHandler(call(balance::report)));
+        handlers.add(new BalanceReportHandler(balance::describe));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
         handlers.add(new ControllerRegistrationHandler(call(controller::registerController)));
         handlers.addAll(List.of(ofQuorum));

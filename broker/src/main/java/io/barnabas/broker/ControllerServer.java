@@ -9,6 +9,7 @@ import java.util.SortedMap;
 
 import io.barnabas.broker.admin.ControllerMetrics;
 import io.barnabas.broker.admin.NodeStatus;
+import io.barnabas.broker.balance.AutoBalance;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
@@ -135,9 +136,14 @@ final class ControllerServer implements ControlPlane {
         var self = new QuorumMember(config.kraftVersion(), identity.metadataDirId(), listeners.ofControllers(voters));
         var watches = parts.add(new NodeWatches(
                 config, node, self, new LifelineConnections(threads, peerSettings, security.toBrokers()), timer));
+        var balancing = parts.add(new DaemonThreads("auto-balance", 1));
+        var balance =
+                parts.add(new AutoBalance(config, node.controller(), node::lead, balancing, timer, Clock.SYSTEM));
+        node.metadata().listen(balance::apply);
         var handlers = ControllerHandlers.all(
                 config,
                 node.controller(),
+                balance,
                 node.quorum()::describe,
                 cluster,
                 self,
@@ -195,6 +201,7 @@ final class ControllerServer implements ControlPlane {
             lifecycle.start();
         }
         ControllerMetrics.register(telemetry, config.nodeId(), node.metadata()::image, node.quorum()::describe);
+        balance.registerMetrics(telemetry);
     }
 
     private Handler<?>[] ofQuorum(QuorumMember self, PeerRaftTransport transport, String clusterId, WheelTimer timer) {

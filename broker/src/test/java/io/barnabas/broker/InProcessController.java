@@ -3,6 +3,7 @@ package io.barnabas.broker;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.barnabas.broker.balance.AutoBalance;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.Cluster;
@@ -60,6 +61,7 @@ public final class InProcessController {
             BrokerConfig config,
             NodeIdentity identity,
             Controller controller,
+            AutoBalance balance,
             CommittedMetadata metadata,
             Quorum quorum,
             Clock clock,
@@ -70,6 +72,7 @@ public final class InProcessController {
         return ControllerHandlers.all(
                 config,
                 controller,
+                balance,
                 quorum::describe,
                 cluster,
                 self,

@@ -396,7 +396,8 @@ final class ResponseCheck {
     }
 
     private boolean passes(NodeReportResponse response) {
-        return all(response.topics(), topic -> may(DESCRIBE, TOPIC, topic.name()))
+        return (response.balanceState().isEmpty() || mayOnCluster(DESCRIBE))
+                && all(response.topics(), topic -> may(DESCRIBE, TOPIC, topic.name()))
                 && all(response.rebalances(), rebalance -> may(DESCRIBE, GROUP, rebalance.groupId()))
                 && all(
                         response.sharePartitions(),

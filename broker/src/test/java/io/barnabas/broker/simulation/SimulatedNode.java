@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.BrokerServer;
 import io.barnabas.broker.InProcessController;
+import io.barnabas.broker.balance.AutoBalance;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.channel.ActiveControllerChannel;
@@ -111,8 +112,10 @@ final class SimulatedNode {
         watchBrokers(config, new SimulatedLifelines(process.network(), process));
         var feed = new MetadataFeed(
                 metadata, () -> lead, CLUSTER_ID, listener -> controllers(config), process.timer(), process::soon);
+        var balance = new AutoBalance(config, controller, () -> lead, process.newThread(), process.timer(), events);
+        metadata.listen(balance::apply);
         var handlers = InProcessController.handlers(
-                config, identity, controller, metadata, member, events, new MetadataFeedHandler(feed::ask));
+                config, identity, controller, balance, metadata, member, events, new MetadataFeedHandler(feed::ask));
         process.serveController(handlers);
         try {
             member.start(new Following(feed));

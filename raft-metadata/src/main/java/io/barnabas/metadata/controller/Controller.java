@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -80,6 +81,7 @@ public final class Controller implements AutoCloseable {
     private final ReplicasDecider replicas;
     private final DirectoriesDecider directories;
     private final ReassignmentsDecider reassignments;
+    private final PlannedMovesDecider plannedMoves;
     private final ConfigsDecider configs;
     private final BrokersDecider brokers;
     private final RegistrationDecider registrations;
@@ -156,6 +158,7 @@ public final class Controller implements AutoCloseable {
         replicas = new ReplicasDecider(effective);
         directories = new DirectoriesDecider(effective);
         reassignments = new ReassignmentsDecider(effective);
+        plannedMoves = new PlannedMovesDecider(effective);
         brokers = new BrokersDecider(moves, sessions);
         registrations = new RegistrationDecider(config.clusterId(), moves, sessions);
         fullDisks = new FullDisksDecider(effective, sessions, replicaIndex);
@@ -227,6 +230,11 @@ public final class Controller implements AutoCloseable {
     public CompletionStage<AlterPartitionReassignmentsResponse> alterPartitionReassignments(
             AlterPartitionReassignmentsRequest request) {
         return call(now -> reassignments.alter(now, request));
+    }
+
+    /** Applies the moves that are still valid, at most one for each partition, and returns these. */
+    public CompletionStage<Set<PlannedMove>> move(List<PlannedMove> moves) {
+        return call(now -> plannedMoves.apply(now, moves));
     }
 
     public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(

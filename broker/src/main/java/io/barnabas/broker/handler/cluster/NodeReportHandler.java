@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.groups.RebalanceEntry;
 import io.barnabas.broker.groups.RebalanceLog;
 import io.barnabas.broker.request.Access;
@@ -37,6 +38,7 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
     private final Telemetry telemetry;
     private final RebalanceLog rebalances;
     private final ShareReports shares;
+    private final ControllerChannel controller;
     private final Supplier<String> version;
     private final LongSupplier nanos;
     private final long beganNanos;
@@ -49,11 +51,13 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
             Telemetry telemetry,
             RebalanceLog rebalances,
             ShareReports shares,
+            ControllerChannel controller,
             Supplier<String> version,
             LongSupplier nanos) {
         this.telemetry = telemetry;
         this.rebalances = rebalances;
         this.shares = shares;
+        this.controller = controller;
         this.version = version;
         this.nanos = nanos;
         beganNanos = nanos.getAsLong();
@@ -71,6 +75,9 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
 
     @Override
     public CompletionStage<NodeReportResponse> handle(RequestContext context, NodeReportRequest request) {
+        if (request.onlyBalance()) {
+            return balance(context, request);
+        }
         var response = new NodeReportResponse()
                 .softwareVersion(version.get())
                 .elapsedMs((nanos.getAsLong() - beganNanos) / 1_000_000)
@@ -85,6 +92,17 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
             response.produceTimes().replaceAll(count -> 0L);
         }
         return CompletableFuture.completedFuture(response);
+    }
+
+    /** Whoever may list the reassignments may know their reasons. A controller of an older release knows none. */
+    private CompletionStage<NodeReportResponse> balance(RequestContext context, NodeReportRequest request) {
+        if (!context.allowsOnClusterQuietly(Operation.DESCRIBE)) {
+            return CompletableFuture.completedFuture(new NodeReportResponse());
+        }
+        return controller
+                .ask(request)
+                .handle((answer, failure) ->
+                        failure == null ? answer.<NodeReportResponse>response() : new NodeReportResponse());
     }
 
     private List<GroupRebalance> rebalances(RequestContext context, NodeReportRequest request) {

@@ -46,6 +46,7 @@ import io.barnabas.protocol.message.DescribeAclsResponse;
 import io.barnabas.protocol.message.DescribeConfigsRequest;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
+import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.EndQuorumEpochRequest;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
@@ -463,6 +464,7 @@ class AclsIT {
                 new MetadataFeedRequest(),
                 new FullLogDirsRequest().brokerId(UNKNOWN_NODE),
                 new CompactionProgressRequest(),
+                new DiskUsageRequest().brokerId(UNKNOWN_NODE),
                 new AbandonHistoryRequest().brokerId(UNKNOWN_NODE));
         assertEquals(
                 Stream.of(ApiKey.values())

@@ -1,0 +1,151 @@
+package io.barnabas.broker.balance;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
+import io.barnabas.broker.time.Timer;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.protocol.message.DiskUsageRequest;
+import io.barnabas.protocol.message.DiskUsageRequest.LogDirUsage;
+import io.barnabas.protocol.message.DiskUsageRequest.ReplicaUsage;
+import io.barnabas.protocol.message.DiskUsageRequest.TopicUsage;
+import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.store.LogStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the active controller the free space and the sizes of the replicas of this broker, regularly while {@code
+ * auto.balance.enable} is true. There is one report at a time. Any thread; the object guards its state.
+ */
+public final class DiskReporter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskReporter.class);
+
+    private final BrokerConfig config;
+    private final LongSupplier brokerEpoch;
+    private final LogStore logs;
+    private final ControllerChannel controller;
+    private final Timer timer;
+    private final Executor background;
+    private BalanceSettings settings;
+    private Timer.Deadline next;
+    private boolean started;
+    private boolean reporting;
+
+    /**
+     * Creates a reporter that waits for {@link #start}.
+     *
+     * @param background asks the file systems, which may take long
+     */
+    public DiskReporter(
+            BrokerConfig config,
+            LongSupplier brokerEpoch,
+            LogStore logs,
+            ControllerChannel controller,
+            Timer timer,
+            Executor background) {
+        this.config = config;
+        this.brokerEpoch = brokerEpoch;
+        this.logs = logs;
+        this.controller = controller;
+        this.timer = timer;
+        this.background = background;
+    }
+
+    /** Follows the keys in the metadata. */
+    public synchronized void apply(MetadataChange change) {
+        if (settings == null || BalanceSettings.mayChangeWith(change)) {
+            var before = settings;
+            settings = BalanceSettings.at(config, change.after());
+            if (!settings.equals(before)) {
+                schedule(0);
+            }
+        }
+    }
+
+    /** Reports from now on. Precondition: the broker is registered. */
+    public synchronized void start() {
+        started = true;
+        schedule(0);
+    }
+
+    private void schedule(long delayMs) {
+        if (next != null) {
+            next.cancel();
+            next = null;
+        }
+        if (started && !reporting && settings != null && settings.enabled()) {
+            next = timer.schedule(delayMs, this::reportSoon);
+        }
+    }
+
+    private synchronized void reportSoon() {
+        if (reporting || !started) {
+            return;
+        }
+        reporting = true;
+        try {
+            background.execute(this::report);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The broker stops; its disks do not matter any more", e);
+        }
+    }
+
+    private void report() {
+        var request = new DiskUsageRequest().brokerId(config.nodeId()).brokerEpoch(brokerEpoch.getAsLong());
+        for (var directory : logs.directories()) {
+            try {
+                if (directory.isOnline()) {
+                    request.logDirs().add(usage(directory));
+                }
+            } catch (IOException e) {
+                LOG.debug("The free space of {} cannot be read", directory, e);
+            }
+        }
+        var unused = controller.ask(request).whenComplete((answer, failure) -> reported(failure));
+    }
+
+    private synchronized void reported(Throwable failure) {
+        if (failure != null) {
+            // A controller of an older release refuses the report.
+            LOG.debug("The controller has not taken the report about the disks", failure);
+        }
+        reporting = false;
+        schedule(settings.intervalMs());
+    }
+
+    private LogDirUsage usage(LogDirectory directory) throws IOException {
+        var topics = new TreeMap<String, TopicUsage>();
+        for (var log : logs.logs()) {
+            if (log.directory() == directory) {
+                topics.computeIfAbsent(log.partition().topic(), name -> new TopicUsage().name(name))
+                        .replicas()
+                        .add(new ReplicaUsage()
+                                .partition(log.partition().partition())
+                                .sizeBytes(log.view().sizeBytes()));
+            }
+        }
+        var disk = directory.disk();
+        return new LogDirUsage()
+                .freeBytes(directory.reserve().refusesClients() ? 0 : orMost(disk.usableBytes(directory.path())))
+                .totalBytes(orMost(disk.totalBytes(directory.path())))
+                .topics(List.copyOf(topics.values()));
+    }
+
+    /** Java reports the size of a file system of more than 8 EiB as a negative number. */
+    private static long orMost(long bytes) {
+        return bytes < 0 ? Long.MAX_VALUE : bytes;
+    }
+
+    @Override
+    public synchronized void close() {
+        started = false;
+        schedule(0);
+    }
+}

@@ -1,0 +1,143 @@
+package io.barnabas.broker.balance;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+import io.barnabas.broker.client.balance.BrokerState;
+import io.barnabas.broker.client.balance.DiskLimits;
+import io.barnabas.broker.client.balance.Layout;
+import io.barnabas.broker.client.balance.Move;
+import io.barnabas.broker.client.balance.PartitionState;
+import io.barnabas.broker.client.balance.Plan;
+import io.barnabas.broker.client.balance.Planner;
+import io.barnabas.protocol.TopicPartition;
+
+/**
+ * One plan for one cause, whose moves begin a few at a time. It is valid while the same brokers give and take.
+ *
+ * @param waiting the moves that have not begun
+ * @param obstacle a sentence about what the plan leaves undone; null if there is nothing to say
+ */
+record Round(
+        Cause cause, List<Integer> sources, Set<Integer> targets, long plannedMs, Deque<OwnMove> waiting, String obstacle) {
+
+    static Round plan(Cause cause, Situation now) {
+        var sources = now.sources(cause);
+        var layout = layout(cause, sources, now);
+        var settings = now.settings();
+        var limits = new DiskLimits(settings.fillPercent(cause), cause == Cause.DISK ? settings.diskPercent() : 100);
+        var plan = cause == Cause.SHARE ? Planner.balance(layout, limits) : Planner.repair(layout, limits);
+        var moves = plan.moves().stream()
+                .map(move -> new OwnMove(cause, move, reason(cause, move, sources, now)))
+                .filter(now::allows)
+                // The partitions with the fewest copies are in the greatest danger.
+                .sorted(Comparator.comparingInt(move ->
+                        cause == Cause.REPAIR ? now.partition(move.partition()).isr().size() : 0))
+                .toList();
+        if (cause == Cause.SHARE && !evensOut(plan, moves)) {
+            moves = List.of();
+        }
+        var obstacle = cause == Cause.SHARE ? null : obstacle(plan);
+        return new Round(cause, sources, now.targets(cause), now.nowMs(), new ArrayDeque<>(moves), obstacle);
+    }
+
+    boolean fits(Situation now) {
+        // A disk is relieved well below the limit at which that began, so its round goes on when it is below the limit.
+        boolean sameSources = cause == Cause.DISK
+                ? sources.containsAll(now.sources(cause)) && sources.stream().allMatch(now::isUp)
+                : sources.equals(now.sources(cause));
+        return sameSources && targets.equals(now.targets(cause));
+    }
+
+    private static Layout layout(Cause cause, List<Integer> sources, Situation now) {
+        var disks = now.disks();
+        var coming = now.comingBytes();
+        var brokers = new ArrayList<BrokerState>();
+        for (int id : now.brokers()) {
+            var broker = now.image().cluster().broker(id);
+            brokers.add(new BrokerState(
+                    id,
+                    broker == null ? null : broker.rack(),
+                    now.isTrusted(id, cause) || (cause == Cause.DISK && sources.contains(id)),
+                    broker != null && !broker.takesReplicas(),
+                    cause == Cause.REPAIR && sources.contains(id),
+                    disks.freeBytes(id, sources.contains(id) ? 0 : coming.getOrDefault(id, 0L)),
+                    disks.totalBytes(id)));
+        }
+        var partitions = new ArrayList<PartitionState>();
+        for (var topic : now.image().topics().all()) {
+            for (var partition : topic.partitions()) {
+                var name = new TopicPartition(topic.name(), partition.partition());
+                if (cause != Cause.DISK || canRelieve(name, sources, now)) {
+                    partitions.add(new PartitionState(
+                            topic.name(),
+                            partition.partition(),
+                            Reassignments.target(partition),
+                            partition.isr(),
+                            disks.size(name, partition)));
+                }
+            }
+        }
+        return new Layout(brokers, partitions);
+    }
+
+    /** The planner must not count on a replica that may not move, or that is on another disk of its broker. */
+    private static boolean canRelieve(TopicPartition name, List<Integer> sources, Situation now) {
+        return !now.reassignments().isLeftAlone(name, Cause.DISK)
+                && sources.stream().noneMatch(id -> now.disks().isElsewhere(id, name));
+    }
+
+    /**
+     * Tells whether the moves bring the numbers of replicas closer together, or else those of leaders. That can happen
+     * only so often. Sizes change all the time, so they alone never begin a round.
+     */
+    private static boolean evensOut(Plan plan, List<OwnMove> moves) {
+        long replicas = growthOfSquares(plan, Plan.Load::replicas, moves, all -> all);
+        return replicas < 0
+                || (replicas == 0 && growthOfSquares(plan, Plan.Load::leaders, moves, all -> all.subList(0, 1)) < 0);
+    }
+
+    private static long growthOfSquares(
+            Plan plan,
+            Function<Plan.Load, Integer> count,
+            List<OwnMove> moves,
+            Function<List<Integer>, List<Integer>> counted) {
+        var changes = new HashMap<Integer, Long>();
+        for (var move : moves) {
+            counted.apply(move.move().before()).forEach(id -> changes.merge(id, -1L, Long::sum));
+            counted.apply(move.move().after()).forEach(id -> changes.merge(id, 1L, Long::sum));
+        }
+        long growth = 0;
+        for (var load : plan.before()) {
+            long before = count.apply(load);
+            long after = before + changes.getOrDefault(load.broker(), 0L);
+            growth += after * after - before * before;
+        }
+        return growth;
+    }
+
+    private static String reason(Cause cause, Move move, List<Integer> sources, Situation now) {
+        int from = move.removed().stream().filter(sources::contains).findFirst().orElse(-1);
+        if (from < 0) {
+            return move.reason();
+        }
+        return cause == Cause.REPAIR
+                ? "Broker " + from + " has been away for longer than auto.balance.absent.ms."
+                : "A disk of broker " + from + " is " + Math.round(now.disks().percent(from)) + " % full.";
+    }
+
+    private static String obstacle(Plan plan) {
+        if (plan.obstacles().isEmpty()) {
+            return null;
+        }
+        var first = plan.obstacles().get(0);
+        int more = plan.obstacles().size() - 1;
+        return first.subject() + (more == 0 ? "" : " (and " + more + " more)") + ": " + first.reason();
+    }
+}

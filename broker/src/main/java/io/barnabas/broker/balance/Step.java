@@ -1,0 +1,12 @@
+package io.barnabas.broker.balance;
+
+import io.barnabas.metadata.controller.PlannedMove;
+import io.barnabas.protocol.TopicPartition;
+
+/**
+ * A change that the rules ask of the controller.
+ *
+ * @param move the move that begins or is cancelled; null if another's move is cancelled
+ * @param reason a sentence
+ */
+record Step(TopicPartition partition, PlannedMove request, OwnMove move, String reason) {}
