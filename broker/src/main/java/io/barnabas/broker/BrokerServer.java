@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.admin.AdminEndpoints;
 import io.barnabas.broker.admin.ElectionMetrics;
+import io.barnabas.broker.admin.CatchUp;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.balance.DiskReporter;
@@ -276,7 +277,12 @@ public final class BrokerServer implements AutoCloseable {
         var pages = new WebPageEntrance(
                 new GroupPages(groups.coordinator()),
                 () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));
-        status.started(health::healthz, health::readyz, pages);
+        var catchUp = new CatchUp(config.nodeId(), !config.isSecured());
+        status.started(
+                health::healthz,
+                health::readyz,
+                () -> catchUp.insyncz(health.readyz(), cluster().image(), lifecycle.epoch()),
+                pages);
     }
 
     private static List<Uuid> ids(List<LogDirectory> directories) {

@@ -17,15 +17,28 @@ public final class NodeStatus implements AdminEndpoint.Pages {
     /** Null until the node has started. */
     private volatile Started started;
 
-    private record Started(Supplier<CheckResult> healthz, Supplier<CheckResult> readyz, AdminEndpoint.Pages pages) {}
+    private record Started(
+            Supplier<CheckResult> healthz,
+            Supplier<CheckResult> readyz,
+            Supplier<CheckResult> insyncz,
+            AdminEndpoint.Pages pages) {}
 
     /** Says what the node does now. {@code step} continues the sentence "It ...". */
     public void starting(String step) {
         startStep = step;
     }
 
+    /** For a node without replicas, which is in sync when it is ready. */
     public void started(Supplier<CheckResult> healthz, Supplier<CheckResult> readyz, AdminEndpoint.Pages pages) {
-        started = new Started(healthz, readyz, pages);
+        started(healthz, readyz, readyz, pages);
+    }
+
+    public void started(
+            Supplier<CheckResult> healthz,
+            Supplier<CheckResult> readyz,
+            Supplier<CheckResult> insyncz,
+            AdminEndpoint.Pages pages) {
+        started = new Started(healthz, readyz, insyncz, pages);
     }
 
     public CheckResult healthz() {
@@ -36,6 +49,12 @@ public final class NodeStatus implements AdminEndpoint.Pages {
     public CheckResult readyz() {
         var node = started;
         return node == null ? CheckResult.fail(starting()) : node.readyz.get();
+    }
+
+    @Override
+    public CheckResult insyncz() {
+        var node = started;
+        return node == null ? CheckResult.fail(starting()) : node.insyncz.get();
     }
 
     private String starting() {

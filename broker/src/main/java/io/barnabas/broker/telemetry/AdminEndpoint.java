@@ -66,6 +66,11 @@ public final class AdminEndpoint implements AutoCloseable {
             return false;
         }
 
+        /** Answers /insyncz. Unlike a page, it is called at any time, because a check must not wait for a scrape. */
+        default CheckResult insyncz() {
+            return CheckResult.fail("The state of the replicas is unknown.");
+        }
+
         /** @param text lines; the last one has no line break */
         record Answer(int status, String text) {}
     }
@@ -167,6 +172,7 @@ public final class AdminEndpoint implements AutoCloseable {
                 case "/metrics" -> metrics(exchange);
                 case "/healthz" -> check(exchange, threads.compute(healthz));
                 case "/readyz" -> check(exchange, threads.compute(readyz));
+                case "/insyncz" -> check(exchange, threads.compute(pages::insyncz));
                 default -> page(exchange);
             }
         }
@@ -201,8 +207,8 @@ public final class AdminEndpoint implements AutoCloseable {
             text(
                     exchange,
                     404,
-                    "The pages are /metrics, /healthz, /readyz, /groups and /groups/NAME/rebalances. Escape NAME as"
-                            + " in any URL.");
+                    "The pages are /metrics, /healthz, /readyz, /insyncz, /groups and /groups/NAME/rebalances. Escape"
+                            + " NAME as in any URL.");
         } else {
             text(exchange, answer.status(), answer.text());
         }

@@ -50,6 +50,7 @@ class EarlyHealthIT {
             assertEquals(200, pages.get("/metrics").statusCode());
             assertEquals(503, pages.get("/").statusCode());
             assertTrue(pages.await("/readyz", 503).contains("The node is starting"));
+            assertTrue(pages.await("/insyncz", 503).contains("The node is starting"));
 
             var controller = TestBroker.start(
                     home.resolve("1"),
@@ -61,6 +62,7 @@ class EarlyHealthIT {
             try (controller;
                     started) {
                 assertEquals("ready\n", pages.await("/readyz", 200));
+                assertEquals("ready\n", pages.await("/insyncz", 200));
             }
         }
     }
