@@ -26,7 +26,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- For the image of Apache Kafka, whose start time is compared with ours. -->
+      <!-- For the image of Apache Kafka, whose start time is compared with ours. It also brings Jackson's YAML parser. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <scope>test</scope>

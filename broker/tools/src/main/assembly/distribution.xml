@@ -33,6 +33,7 @@
         <include>cluster.md</include>
         <include>disks.md</include>
         <include>full-disk.md</include>
+        <include>kubernetes.md</include>
         <include>metrics.md</include>
         <include>migration.md</include>
         <include>operations.md</include>

@@ -1,0 +1,238 @@
+package io.barnabas.containers;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Runs the pods of the Helm chart in containers, and does to them what Kubernetes would do. */
+class ChartPodsIT {
+    private static final String SERVICE = "barnabas.shop.svc.cluster.local";
+    private static final String SECURED = "tls.secretName=tls,users.secretName=users";
+    private static final String ONE_POD = "replicas=1,controllers=1,replicationFactor=1";
+    /** With everything that a shell, a properties file or JAAS could take for its own. */
+    private static final String ODD_PASSWORD = "s3cret \"a\\b\" ${x:y}; & ü";
+    /** More than a throttled follower gets with its first fetch. */
+    private static final int FIRST_RECORDS = 6_000;
+
+    @TempDir
+    Path dir;
+
+    private final Map<String, String> tls = new HashMap<>();
+    private final Map<String, String> users = new HashMap<>(
+            Map.of("admin", ODD_PASSWORD, "node", ODD_PASSWORD + "2\n", "shop.app-1", "s3cret-of-shop\r\n"));
+    private Pods pods;
+    private String client;
+
+    @Test
+    void aSecuredClusterGrowsAndIsReplacedWhileNothingIsLost() throws Throwable {
+        createCertificate();
+        with(chart(SECURED), () -> {
+            pods.startAll();
+            client = pods.startClient(filesOfClient());
+            admin("topic create orders --partitions 2 --config follower.replication.throttled.replicas=*");
+            assertNotEquals(0, Ended.run(asClient("consume", "orders")).code(), "The user has no rights yet");
+            admin("acl allow shop.app-1 producer,consumer topic:orders");
+            int written = produceDuring(() -> {
+                pods.upgrade(chart(SECURED + ",replicas=4"));
+                pods.startAll();
+                admin("topic grow orders 6");
+                // Replaced pods take the other way to their certificate.
+                tls.put("tls-combined.pem", tls.get("tls.key") + tls.get("tls.crt"));
+                for (int pod = 3; pod > 0; pod--) {
+                    pods.delete(pod);
+                    pods.start(pod);
+                    pods.awaitReady(pod);
+                }
+                replaceWithoutVolume(0);
+                pods.kill(0, 1, 2, 3);
+                pods.startAll();
+            });
+            var read = Ended.run(asClient("consume", "orders")).output().lines();
+            assertIterableEquals(
+                    IntStream.range(0, written).mapToObj(ChartPodsIT::line).toList(),
+                    read.filter(line -> line.startsWith("record ")).sorted().toList());
+            for (int pod = 0; pod < pods.replicas(); pod++) {
+                var log = pods.log(pod);
+                assertFalse(log.contains("s3cret") || log.contains("Unknown configuration"), log);
+            }
+        });
+    }
+
+    /** The throttle keeps the new pod behind, so that the readiness probe can be seen to wait. */
+    private void replaceWithoutVolume(int pod) throws Exception {
+        admin("config set broker " + pod + " follower.replication.throttled.rate=1");
+        pods.delete(pod);
+        pods.deleteVolume(pod);
+        pods.start(pod);
+        Compose.await(
+                "the pod serves clients",
+                () -> pods.exec(pod, "/etc/kafka/docker/healthy", "readyz").code() == 0);
+        var behind = pods.probe(pod, "readinessProbe");
+        assertTrue(behind.code() != 0 && behind.text().startsWith("Replicas that are not in sync"), behind::toString);
+        admin("config set broker " + pod + " follower.replication.throttled.rate=1000000000");
+        pods.awaitReady(pod);
+    }
+
+    @Test
+    void aPodWithoutSecretsRunsWithFewRightsAndKeepsItsRecords() throws Throwable {
+        with(chart(ONE_POD), () -> {
+            pods.startAll();
+            assertEquals("1000", pods.exec(0, "id", "-u").output());
+            assertNotEquals(0, pods.exec(0, "touch", "/opt/kafka/libs/more.jar").code());
+            pods.exec(0, "bash", "-c", "barnabas topic create orders && echo first | barnabas produce orders")
+                    .output();
+            pods.delete(0);
+            pods.startAll();
+            assertTrue(admin("consume orders").lines().anyMatch("first"::equals));
+        });
+    }
+
+    @Test
+    void aPodSaysWhatItsSecretsLack() throws Throwable {
+        with(chart(SECURED), () -> {
+            assertRefused("tls.secretName lacks ca.crt");
+            tls.putAll(Map.of("ca.crt", "x", "tls.crt", "x", "tls.key", "x"));
+            users.put("empty", "\n");
+            assertRefused("The password of empty");
+            users.remove("node");
+            assertRefused("lacks the key node");
+        });
+    }
+
+    private void assertRefused(String reason) throws IOException {
+        pods.start(0);
+        var end = pods.awaitEnd(0);
+        assertTrue(end.code() == 1 && end.text().contains(reason), end::toString);
+        pods.kill(0);
+    }
+
+    private static Chart chart(String values) throws Exception {
+        var image = Images.barnabas();
+        return Chart.render(
+                "--set=" + values,
+                "--set-string=image.repository=" + image.getUnversionedPart() + ",image.tag=" + image.getVersionPart(),
+                // These JVMs end before the second compiler would pay off.
+                "--set=env[0].name=KAFKA_OPTS,env[0].value=-XX:TieredStopAtLevel=1");
+    }
+
+    private void with(Chart chart, Executable test) throws Throwable {
+        try (var started = new Pods(chart, Map.of("tls", tls, "users", users), dir)) {
+            pods = started;
+            try {
+                test.execute();
+            } catch (Exception | AssertionError e) {
+                for (int pod = 0; pod < pods.replicas(); pod++) {
+                    System.out.println("Pod " + pod + ":\n" + pods.log(pod));
+                }
+                throw e;
+            }
+        }
+    }
+
+    /** Runs a command in the first pod, as {@code kubectl exec} would. */
+    private String admin(String command) throws IOException {
+        return pods.exec(0, ("barnabas " + command).split(" ", -1)).output();
+    }
+
+    private List<String> asClient(String... words) {
+        var command = new ArrayList<>(List.of("docker", "exec", "--interactive", client, "barnabas"));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--command-config", "/client/shop.properties"));
+        return command;
+    }
+
+    /** Returns the number of records, all of which were acknowledged. */
+    private int produceDuring(Executable changes) throws Throwable {
+        var log = dir.resolve("producer.log");
+        var producer = new ProcessBuilder(asClient("produce", "orders"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        var isDone = new AtomicBoolean();
+        var writing = new FutureTask<>(() -> write(producer.outputWriter(UTF_8), isDone));
+        new Thread(writing, "records").start();
+        try {
+            changes.execute();
+            isDone.set(true);
+            int code = producer.waitFor();
+            assertEquals(0, code, Files.readString(log));
+            return writing.get();
+        } finally {
+            producer.destroyForcibly();
+        }
+    }
+
+    private static int write(Writer input, AtomicBoolean isDone) throws IOException, InterruptedException {
+        int count = 0;
+        try (input) {
+            while (!isDone.get()) {
+                input.append(line(count++)).append('\n');
+                if (count >= FIRST_RECORDS) {
+                    input.flush();
+                    TimeUnit.MILLISECONDS.sleep(50);
+                }
+            }
+        }
+        return count;
+    }
+
+    /** The lines sort by their numbers. */
+    private static String line(int number) {
+        return "record " + (1_000_000 + number) + "x".repeat(1_000);
+    }
+
+    private Map<String, String> filesOfClient() {
+        return Map.of("ca.crt", tls.get("ca.crt"), "shop.properties", "bootstrap.servers=" + SERVICE + ":9092\n" + """
+                security.protocol=SASL_SSL
+                ssl.truststore.type=PEM
+                ssl.truststore.location=/client/ca.crt
+                sasl.mechanism=PLAIN
+                sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required \
+                username="shop.app-1" password="s3cret-of-shop";
+                """);
+    }
+
+    /** A certificate that signs itself, for the two names that docs/kubernetes.md asks for. */
+    private void createCertificate() throws Exception {
+        var file = dir.resolve("tls.p12");
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", file.toString()));
+        command.addAll(List.of(("-genkeypair -alias tls -keyalg EC -dname CN=barnabas -storepass password -ext san=dns:"
+                        + SERVICE + ",dns:*.barnabas-nodes.shop.svc.cluster.local")
+                .split(" ", -1)));
+        Ended.run(command).output();
+        var password = "password".toCharArray();
+        var store = KeyStore.getInstance(file.toFile(), password);
+        var certificate = pem("CERTIFICATE", store.getCertificate("tls").getEncoded());
+        tls.put("ca.crt", certificate);
+        tls.put("tls.crt", certificate);
+        tls.put("tls.key", pem("PRIVATE KEY", store.getKey("tls", password).getEncoded()));
+    }
+
+    private static String pem(String label, byte[] content) {
+        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END "
+                + label + "-----\n";
+    }
+}

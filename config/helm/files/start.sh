@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# The command of each pod. It adds what differs between the pods and what comes from secrets, and starts the broker.
+set -euo pipefail
+: "${POD_NAME:?}" "${POD_DOMAIN:?}" "${CONTROLLERS:?}"
+tls=/mnt/tls users=/mnt/users generated=/opt/kafka/config
+
+refuse() {
+  echo "$*" | tee /dev/termination-log >&2 || :
+  exit 1
+}
+
+use_certificate() {
+  local file
+  for file in ca.crt tls.crt tls.key; do
+    [ -s "$tls/$file" ] || refuse "The secret in tls.secretName lacks $file. It needs ca.crt, tls.crt and tls.key."
+  done
+  # The broker follows the renewal of a keystore, but that is one file with both key and certificate.
+  if [ -s "$tls/tls-combined.pem" ]; then
+    export KAFKA_SSL_KEYSTORE_LOCATION=$tls/tls-combined.pem
+  else
+    export KAFKA_SSL_KEYSTORE_KEY="\${dir:$tls:tls.key}" KAFKA_SSL_KEYSTORE_CERTIFICATE_CHAIN="\${dir:$tls:tls.crt}"
+  fi
+}
+
+# Prints the password of a user as a value of JAAS.
+password_of() {
+  local password
+  [ -f "$users/$1" ] || refuse "The secret in users.secretName lacks the key $1. It needs admin and node."
+  password=$(< "$users/$1")
+  password=${password%$'\r'}
+  [[ -n $password && $password != *[$'\r\n']* ]] ||
+    refuse "The password of $1 in the secret in users.secretName must be one line that is not empty."
+  password=${password//\\/\\\\}
+  printf '"%s"' "${password//\"/\\\"}"
+}
+
+# The configuration refers to these files, so no password is in a variable or an argument.
+write_logins() (
+  local module='org.apache.kafka.common.security.plain.PlainLoginModule required' admin node file clients=''
+  admin=$(password_of admin)
+  node=$(password_of node)
+  for file in "$users"/*; do
+    [ "${file##*/}" = node ] || clients+=" user_${file##*/}=$(password_of "${file##*/}")"
+  done
+  umask 077
+  printf '%s%s;' "$module" "$clients" > "$generated/clients.jaas"
+  printf '%s username="node" password=%s user_node=%s;' "$module" "$node" "$node" > "$generated/nodes.jaas"
+  printf '%s username="admin" password=%s;' "$module" "$admin" > "$generated/admin.jaas"
+)
+
+[ ! -d "$tls" ] || use_certificate
+[ ! -d "$users" ] || write_logins
+
+export KAFKA_NODE_ID=${POD_NAME##*-}
+export KAFKA_ADVERTISED_LISTENERS=CLIENT://$POD_NAME.$POD_DOMAIN:9092,BROKER://$POD_NAME.$POD_DOMAIN:9094
+export KAFKA_PROCESS_ROLES=broker KAFKA_LISTENERS=CLIENT://:9092,BROKER://:9094
+if [ "$KAFKA_NODE_ID" -lt "$CONTROLLERS" ]; then
+  KAFKA_PROCESS_ROLES+=,controller
+  KAFKA_LISTENERS+=,CONTROLLER://:9093
+fi
+exec /etc/kafka/docker/run

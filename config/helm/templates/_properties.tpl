@@ -1,0 +1,83 @@
+{{/* Nothing here may depend on .Values.replicas, because adding a broker would then restart all others. */}}
+
+{{- define "barnabas.protocol" -}}
+{{ if .Values.users.secretName }}SASL_SSL{{ else if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
+{{- end }}
+
+{{/* What nodes and tools both need to connect. */}}
+{{- define "barnabas.trust" -}}
+{{- if .Values.tls.secretName }}
+config.providers=dir
+config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider
+ssl.truststore.type=PEM
+ssl.truststore.location=/mnt/tls/ca.crt
+{{- end }}
+{{- end }}
+
+{{/* The keys that .Values.config must not set. files/start.sh adds those that differ between the pods. */}}
+{{- define "barnabas.fixedProperties" -}}
+{{- $protocol := include "barnabas.protocol" . -}}
+{{- $voters := list -}}
+{{- range until (int .Values.controllers) -}}
+{{- $voters = append $voters (printf "%d@%s-%d.%s:9093" . (include "barnabas.name" $) . (include "barnabas.podDomain" $)) -}}
+{{- end -}}
+cluster.id={{ include "barnabas.clusterId" . }}
+controller.quorum.voters={{ join "," $voters }}
+controller.listener.names=CONTROLLER
+inter.broker.listener.name=BROKER
+listener.security.protocol.map=CLIENT:{{ $protocol }},BROKER:{{ $protocol }},CONTROLLER:{{ $protocol }}
+{{- /* The root of a volume belongs to root, and may have a lost+found. */}}
+log.dirs=/var/lib/kafka/data/log
+{{- include "barnabas.trust" . }}
+{{- if .Values.tls.secretName }}
+ssl.keystore.type=PEM
+admin.listeners=127.0.0.1:9644,https://0.0.0.0:9645
+{{- else }}
+admin.listeners=0.0.0.0:9644
+{{- end }}
+{{- if .Values.users.secretName }}
+authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users=User:admin;User:node
+sasl.enabled.mechanisms=PLAIN
+sasl.mechanism.inter.broker.protocol=PLAIN
+sasl.mechanism.controller.protocol=PLAIN
+listener.name.broker.plain.sasl.jaas.config=${dir:/opt/kafka/config:nodes.jaas}
+listener.name.controller.plain.sasl.jaas.config=${dir:/opt/kafka/config:nodes.jaas}
+listener.name.client.plain.sasl.jaas.config=${dir:/opt/kafka/config:clients.jaas}
+{{- end }}
+{{- end }}
+
+{{- define "barnabas.serverProperties" -}}
+{{- $factor := int .Values.replicationFactor -}}
+{{- $inSync := ternary 2 1 (ge $factor 3) -}}
+{{- $keys := dict
+    "default.replication.factor" $factor
+    "offsets.topic.replication.factor" $factor
+    "transaction.state.log.replication.factor" $factor
+    "share.coordinator.state.topic.replication.factor" $factor
+    "min.insync.replicas" $inSync
+    "transaction.state.log.min.isr" $inSync
+    "share.coordinator.state.topic.min.isr" $inSync -}}
+{{- if .Values.users.secretName -}}
+{{- $_ := set $keys "listener.name.client.sasl.enabled.mechanisms" "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512" -}}
+{{- range list "256" "512" -}}
+{{- $_ := set $keys (printf "listener.name.client.scram-sha-%s.sasl.jaas.config" .) "org.apache.kafka.common.security.scram.ScramLoginModule required;" -}}
+{{- end -}}
+{{- end -}}
+{{- range $key, $value := .Values.config }}{{ $_ := set $keys $key $value }}{{ end -}}
+{{ include "barnabas.fixedProperties" . }}
+{{- range $key, $value := $keys }}
+{{- /* Helm would print a large number as 1e+06. */}}
+{{ $key }}={{ if kindIs "string" $value }}{{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}{{ else }}{{ toJson $value }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* For the tools in a pod. */}}
+{{- define "barnabas.adminProperties" -}}
+security.protocol={{ include "barnabas.protocol" . }}
+{{- include "barnabas.trust" . }}
+{{- if .Values.users.secretName }}
+sasl.mechanism=PLAIN
+sasl.jaas.config=${dir:/opt/kafka/config:admin.jaas}
+{{- end }}
+{{- end }}

@@ -1,0 +1,57 @@
+# docs/kubernetes.md explains these values.
+
+# Build the image with `bin/barnabas image`, and push it to a registry of your own.
+image:
+  repository: barnabas
+  tag: latest
+  pullPolicy: IfNotPresent
+  # Names of secrets.
+  pullSecrets: []
+
+# The number of pods, each of which is a broker. Before you lower it, run `barnabas cluster remove`.
+replicas: 3
+# How many of the first pods are also controllers: 1, 3 or 5. It cannot change later.
+controllers: 3
+# The replicas of each partition of new topics, also of the internal ones.
+replicationFactor: 3
+# If empty, it is derived from the namespace and the name of the release. It cannot change later.
+clusterId: ""
+clusterDomain: cluster.local
+
+# Further keys of server.properties, such as `log.retention.hours: 72`.
+config: {}
+# Further variables of the container, as in a pod's specification.
+env: []
+
+storage:
+  size: 20Gi
+  # If empty, the default storage class.
+  className: ""
+
+tls:
+  # A secret with tls.crt, tls.key (PKCS#8) and ca.crt. It turns on TLS for clients and between the nodes.
+  secretName: ""
+
+users:
+  # A secret whose keys are users, and whose values are their passwords. It needs the keys `admin` and `node`.
+  # It turns on logins and ACLs, and needs TLS.
+  secretName: ""
+
+# The heap is 35 % of the memory limit, and at most 1 GiB. KAFKA_HEAP_OPTS in `env` changes it.
+resources:
+  requests:
+    cpu: 500m
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+# How long a restarted pod must be ready before the next one stops, so that clients find it again.
+minReadySeconds: 10
+terminationGracePeriodSeconds: 120
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+# If empty, the pods prefer different machines.
+affinity: {}
