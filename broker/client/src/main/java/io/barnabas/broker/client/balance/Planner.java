@@ -1,23 +1,35 @@
 package io.barnabas.broker.client.balance;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 
-/** Plans reassignments. The same layout gives the same plan. */
+/**
+ * Plans reassignments. The same layout gives the same plan, and the layout after a plan gives an empty one, unless its
+ * moves have freed disk space or brought replicas in sync that a further plan can use.
+ *
+ * <p>What counts, the most important first: no replica on a leaving broker, no filling disk, replicas in different
+ * racks, even numbers of replicas, the same for each topic, even numbers of leaders, even bytes, few moves.
+ */
 public final class Planner {
     private Planner() {}
 
-    /** Does what {@link #repair} does, and evens out replicas, each topic's partitions, bytes and leaders. */
+    /** Does what {@link #repair} does, and evens out replicas, each topic's partitions, leaders and bytes. */
     public static Plan balance(Layout layout) {
         return balance(layout, DiskLimits.DEFAULT);
     }
 
     public static Plan balance(Layout layout, DiskLimits limits) {
-        return plan(layout, Map.of(), true, true);
+        Board board = new Board(layout, limits);
+        Evacuation.run(board);
+        DiskRelief.run(board);
+        board.drafts.forEach(Draft::takePartInBalance);
+        RackSpread.run(board);
+        evenOut(board);
+        ByteSwaps bytes = new ByteSwaps(board);
+        while (Leaders.trade(board) || bytes.run()) {
+            Leaders.reorder(board);
+        }
+        reportLackOfRoom(board);
+        return board.plan();
     }
 
     /** Moves only what must move: the replicas of leaving brokers, and enough of those on a filling disk. */
@@ -26,75 +38,56 @@ public final class Planner {
     }
 
     public static Plan repair(Layout layout, DiskLimits limits) {
-        return plan(layout, Map.of(), true, false);
+        Board board = new Board(layout, limits);
+        Evacuation.run(board);
+        DiskRelief.run(board);
+        evenOutCopies(board);
+        return board.plan();
     }
 
-    /** Gives each partition of the named topics that number of replicas, and moves nothing else. */
+    /**
+     * Gives each partition of the named topics that number of replicas, and moves nothing else.
+     *
+     * @throws IllegalArgumentException if a number is below 1
+     */
     public static Plan replicate(Layout layout, Map<String, Integer> replicasByTopic) {
-        return plan(layout, replicasByTopic, false, false);
-    }
-
-    private static Plan plan(Layout layout, Map<String, Integer> factors, boolean drain, boolean even) {
-        Map<Integer, BrokerState> brokers = new TreeMap<>();
-        layout.brokers().forEach(b -> brokers.put(b.id(), b));
-        Map<Integer, Plan.Load> loads = new TreeMap<>();
-        layout.brokers().forEach(b -> loads.put(b.id(), new Plan.Load(b.id(), 0, 0, 0)));
-        for (PartitionState p : layout.partitions()) {
-            p.replicas().forEach(id -> brokers.putIfAbsent(id, BrokerState.of(id, null).asDown().asLeaving()));
-            count(loads, p, p.replicas(), 1);
+        if (replicasByTopic.values().stream().anyMatch(replicas -> replicas < 1)) {
+            throw new IllegalArgumentException("A partition needs at least one replica.");
         }
-        List<Plan.Load> before = List.copyOf(loads.values());
-        List<Move> moves = new ArrayList<>();
-        List<Plan.Obstacle> obstacles = new ArrayList<>();
-        for (PartitionState p : layout.partitions()) {
-            int wanted = factors.getOrDefault(p.topic(), p.replicas().size());
-            List<Integer> now = new ArrayList<>(p.replicas());
-            now.removeIf(id -> drain && brokers.get(id).leaving());
-            while (now.size() > wanted) {
-                now.remove(now.stream()
-                        .min(Comparator.comparing((Integer id) -> brokers.get(id).up() && p.inSync().contains(id))
-                                .thenComparing(id -> -loads.get(id).replicas()))
-                        .orElseThrow());
-            }
-            List<BrokerState> free = new ArrayList<>(layout.brokers());
-            free.removeIf(b -> !b.takesReplicas() || now.contains(b.id()));
-            free.sort(Comparator.comparing((BrokerState b) -> now.stream()
-                            .anyMatch(id -> Objects.equals(brokers.get(id).rack(), b.rack())))
-                    .thenComparing(b -> loads.get(b.id()).replicas()));
-            while (now.size() < wanted && !free.isEmpty()) {
-                now.add(free.remove(0).id());
-            }
-            for (int i = 0; even && i < now.size() && !free.isEmpty(); i++) {
-                BrokerState from = brokers.get(now.get(i));
-                if (from.takesReplicas()
-                        && loads.get(from.id()).replicas() > loads.get(free.get(0).id()).replicas() + 1) {
-                    now.set(i, free.remove(0).id());
-                }
-            }
-            if (now.equals(p.replicas())) {
-                continue;
-            }
-            String name = p.topic() + "-" + p.index();
-            if (now.size() < wanted) {
-                obstacles.add(new Plan.Obstacle(name, "Too few brokers can take a replica."));
-            } else if (p.inSync().stream().noneMatch(id -> brokers.containsKey(id) && brokers.get(id).up())) {
-                obstacles.add(new Plan.Obstacle(name, "No in-sync replica is up."));
-            } else {
-                count(loads, p, p.replicas(), -1);
-                count(loads, p, now, 1);
-                long copies = now.stream().filter(id -> !p.replicas().contains(id)).count();
-                moves.add(new Move(
-                        p.topic(), p.index(), p.replicas(), now, copies * Math.max(0, p.bytes()), "Places replicas."));
+        Board board = new Board(layout, DiskLimits.DEFAULT);
+        for (Draft draft : board.drafts) {
+            Integer wanted = replicasByTopic.get(draft.state.topic());
+            if (wanted != null) {
+                Resizing.run(board, draft, wanted);
             }
         }
-        return new Plan(moves, obstacles, before, List.copyOf(loads.values()));
+        evenOutCopies(board);
+        return board.plan();
     }
 
-    private static void count(Map<Integer, Plan.Load> loads, PartitionState p, List<Integer> replicas, int sign) {
-        for (int id : replicas) {
-            Plan.Load was = loads.getOrDefault(id, new Plan.Load(id, 0, 0, 0));
-            int leaders = was.leaders() + (id == replicas.get(0) ? sign : 0);
-            loads.put(id, new Plan.Load(id, was.replicas() + sign, leaders, was.bytes() + sign * Math.max(0, p.bytes())));
+    /** Outside a balance, only the copies that are planned anyway can go elsewhere. */
+    private static void evenOutCopies(Board board) {
+        if (board.drafts.stream().anyMatch(Draft::hasCopies)) {
+            evenOut(board);
+        }
+    }
+
+    private static void evenOut(Board board) {
+        Evening.run(board.replicas);
+        Leaders.restore(board);
+        Leaders.reorder(board);
+    }
+
+    private static void reportLackOfRoom(Board board) {
+        Tally tally = board.replicas;
+        for (Host host : tally.open) {
+            if (host.state.diskIsKnown()
+                    && tally.open.stream()
+                            .filter(fuller -> tally.total(fuller) >= tally.total(host) + 2)
+                            .flatMap(fuller -> board.replicasOn(fuller).stream())
+                            .anyMatch(replica -> replica.lacksOnlyRoomOn(host))) {
+                board.cannot(host, "Its disk has no room for its share of the replicas.");
+            }
         }
     }
 }

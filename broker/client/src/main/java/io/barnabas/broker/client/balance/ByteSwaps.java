@@ -1,0 +1,169 @@
+package io.barnabas.broker.client.balance;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Evens out bytes by swapping a large replica for a small one. Both lead or both follow, and their topics stay as even
+ * as they are, so no count gets worse. Replicas of unknown size take no part.
+ */
+final class ByteSwaps {
+    /** Swaps begin at one tolerance and go on to half of it, so that sizes can drift before they begin again. */
+    private static final Tolerance BEGIN = new Tolerance(0.10, 64 << 20, 0.2, 2 << 20);
+
+    private static final Tolerance GO_ON = new Tolerance(0.05, 32 << 20, 0.1, 1 << 20);
+
+    private static final int ANY_TOPIC = -1;
+
+    private final Board board;
+    private Tolerance tolerance = BEGIN;
+
+    /**
+     * What is worth copying.
+     *
+     * @param gapShare two hosts may differ by this share of the fuller one's bytes, or by {@code gapBytes}
+     * @param margin a swap must shift this share of the large replica and {@code shiftBytes}, and this share less
+     *     than the gap, or it would only turn the gap around
+     */
+    private record Tolerance(double gapShare, long gapBytes, double margin, long shiftBytes) {
+        boolean isExceeded(Host full, Host empty) {
+            return full.bytes() - empty.bytes() > Math.max(gapBytes, (long) (gapShare * (double) full.bytes()));
+        }
+
+        long leastShift(long size) {
+            return Math.max(shiftBytes, (long) (margin * (double) size));
+        }
+
+        long mostShift(long gap) {
+            return (long) ((1 - margin) * (double) gap);
+        }
+    }
+
+    /** Replicas that can stand in for each other: those of one topic, or those that their topics can spare. */
+    private record Kind(boolean leads, int topic) {}
+
+    private record Offer(long size, int number, Replica replica) {
+        static final Comparator<Offer> BY_SIZE =
+                Comparator.comparingLong(Offer::size).thenComparingInt(Offer::number);
+    }
+
+    ByteSwaps(Board board) {
+        this.board = board;
+    }
+
+    /** Swaps until nothing is worth it, and returns whether anything was. */
+    boolean run() {
+        boolean swapped = false;
+        while (sweep()) {
+            swapped = true;
+        }
+        return swapped;
+    }
+
+    /** Lets each host, the fullest first, swap with the emptiest one that it can swap with. */
+    private boolean sweep() {
+        boolean swapped = false;
+        for (Host full : sorted(Comparator.comparingLong(host -> -host.bytes()))) {
+            for (Host empty : sorted(Comparator.comparingLong(Host::bytes))) {
+                if (tolerance.isExceeded(full, empty) && swapBetween(full, empty)) {
+                    swapped = true;
+                    break;
+                }
+            }
+        }
+        return swapped;
+    }
+
+    private List<Host> sorted(Comparator<Host> order) {
+        return board.replicas.open.stream().sorted(order).toList();
+    }
+
+    private boolean swapBetween(Host full, Host empty) {
+        Map<Kind, NavigableSet<Offer>> offers = new HashMap<>();
+        int number = 0;
+        for (Replica small : movable(empty, full)) {
+            Offer offer = new Offer(small.size(), number++, small);
+            for (Kind kind : kinds(small, full)) {
+                offers.computeIfAbsent(kind, unused -> new TreeSet<>(Offer.BY_SIZE))
+                        .add(offer);
+            }
+        }
+        List<Replica> largestFirst = offers.isEmpty() ? new ArrayList<>() : movable(full, empty);
+        largestFirst.sort(Comparator.comparingLong(replica -> -replica.size()));
+        boolean swapped = false;
+        for (Replica large : largestFirst) {
+            if (!tolerance.isExceeded(full, empty)) {
+                break;
+            }
+            Replica small = large.canGo(empty) ? partner(large, empty, offers) : null;
+            if (small != null) {
+                send(large, empty);
+                send(small, full);
+                tolerance = GO_ON;
+                swapped = true;
+            }
+        }
+        return swapped;
+    }
+
+    /** Returns the offer that comes closest to halving the gap, or null if none is worth it. */
+    private Replica partner(Replica large, Host empty, Map<Kind, NavigableSet<Offer>> offers) {
+        Host full = large.host();
+        long gap = full.bytes() - empty.bytes();
+        long most = large.size() - tolerance.leastShift(large.size());
+        long least = large.size() - tolerance.mostShift(gap);
+        Offer ideal = new Offer(Math.min(most, large.size() - gap / 2), -1, null);
+        Offer best = null;
+        for (Kind kind : kinds(large, empty)) {
+            NavigableSet<Offer> own = offers.get(kind);
+            if (own == null) {
+                continue;
+            }
+            for (NavigableSet<Offer> side :
+                    List.of(own.tailSet(ideal, true), own.headSet(ideal, true).descendingSet())) {
+                Offer offer = firstThatStands(side.iterator(), kind, full);
+                if (offer != null
+                        && offer.size >= least
+                        && offer.size <= most
+                        && (best == null || Math.abs(offer.size - ideal.size) < Math.abs(best.size - ideal.size))) {
+                    best = offer;
+                }
+            }
+        }
+        return best == null ? null : best.replica;
+    }
+
+    /** Drops the offers that earlier swaps have taken or ruled out. */
+    private Offer firstThatStands(Iterator<Offer> offers, Kind kind, Host to) {
+        while (offers.hasNext()) {
+            Offer offer = offers.next();
+            if (offer.replica.canGo(to) && kinds(offer.replica, to).contains(kind)) {
+                return offer;
+            }
+            offers.remove();
+        }
+        return null;
+    }
+
+    private List<Replica> movable(Host from, Host to) {
+        List<Replica> replicas = new ArrayList<>(board.replicasOn(from));
+        replicas.removeIf(replica -> replica.draft.state.bytes() < 0 || !replica.canGo(to));
+        return replicas;
+    }
+
+    private List<Kind> kinds(Replica replica, Host to) {
+        Kind own = new Kind(replica.leads(), replica.group);
+        return board.replicas.canSpare(replica, to) ? List.of(own, new Kind(own.leads, ANY_TOPIC)) : List.of(own);
+    }
+
+    private void send(Replica replica, Host to) {
+        replica.draft.because("Evens out the bytes.");
+        board.replicas.move(replica, to);
+    }
+}

@@ -1,0 +1,44 @@
+package io.barnabas.broker.client.balance;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Steps that are taken together or not at all. */
+final class Chain {
+    private final Tally tally;
+    private final List<Step> steps = new ArrayList<>();
+
+    private record Step(Piece piece, Host from, Host to) {
+        boolean isAllowed() {
+            return piece.host() == from && piece.canGo(to);
+        }
+    }
+
+    Chain(Tally tally) {
+        this.tally = tally;
+    }
+
+    void add(Piece piece, Host from, Host to) {
+        steps.add(new Step(piece, from, to));
+    }
+
+    /** Takes the steps if each is allowed in its turn and the cost falls. Otherwise it names a piece to blame. */
+    boolean take(Consumer<Piece> blame) {
+        Tally.Cost before = tally.cost();
+        int taken = 0;
+        for (; taken < steps.size() && steps.get(taken).isAllowed(); taken++) {
+            tally.move(steps.get(taken).piece, steps.get(taken).to);
+        }
+        if (taken == steps.size() && tally.cost().isBelow(before)) {
+            return true;
+        }
+        if (!steps.isEmpty()) {
+            blame.accept(steps.get(taken % steps.size()).piece);
+        }
+        while (--taken >= 0) {
+            tally.move(steps.get(taken).piece, steps.get(taken).from);
+        }
+        return false;
+    }
+}

@@ -1,0 +1,61 @@
+package io.barnabas.broker.client.balance;
+
+/** A broker while a plan is made, with the bytes that it would hold. */
+final class Host {
+    /** The position among all hosts, for arrays. */
+    final int index;
+    /** Equal for the hosts of one rack. Those without a rack share one, because they may well stand together. */
+    final int rack;
+    /** Whether it takes replicas. Only open hosts are evened out. */
+    final boolean open;
+
+    final BrokerState state;
+    final boolean registered;
+
+    private final long excess;
+    private long room;
+    private long bytes;
+
+    Host(int index, int rack, BrokerState state, boolean registered, DiskLimits limits) {
+        this.index = index;
+        this.rack = rack;
+        this.open = state.takesReplicas();
+        this.state = state;
+        this.registered = registered;
+        long used = state.totalBytes() - state.freeBytes();
+        room = state.diskIsKnown() ? percentOfDisk(limits.fillPercent()) - used : Long.MAX_VALUE;
+        excess = state.diskIsKnown() && used > percentOfDisk(limits.relievePercent()) ? -room : 0;
+    }
+
+    private long percentOfDisk(int percent) {
+        return state.totalBytes() / 100 * percent + state.totalBytes() % 100 * percent / 100;
+    }
+
+    int id() {
+        return state.id();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns how many bytes must leave a filling disk, or 0. */
+    long excess() {
+        return excess;
+    }
+
+    boolean hasRoomFor(long size) {
+        return size <= room;
+    }
+
+    /**
+     * Counts a replica that comes, or with a negative size one that goes. Only copies change the room: the space of an
+     * old replica is free when its move is done, and that move may be the last.
+     */
+    void add(long size, boolean copy) {
+        bytes += size;
+        if (copy) {
+            room -= size;
+        }
+    }
+}

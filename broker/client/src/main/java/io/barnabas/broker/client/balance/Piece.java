@@ -1,0 +1,38 @@
+package io.barnabas.broker.client.balance;
+
+/** Something that is counted for each broker and can go to another: a replica, or the leadership of a partition. */
+abstract class Piece {
+    /** The pieces of a group are spread too, as far as the totals allow it. */
+    final int group;
+
+    /** Where a {@link Tally} has it. */
+    Tally.Cell cell;
+
+    int positionInCell;
+
+    Piece(int group) {
+        this.group = group;
+    }
+
+    abstract Host host();
+
+    /** Tells whether the rules allow the step, as things stand. */
+    abstract boolean canGo(Host to);
+
+    /** Takes the step without a check. Only {@link Tally#move} calls this. */
+    abstract void go(Host to);
+
+    /** Returns 0 if the cluster has such a piece there already, and 1 if it takes a move to get it there. */
+    abstract int price(Host at);
+
+    /** Returns false only if each step of this piece adds a move to the plan. */
+    abstract boolean mayGoForFree();
+
+    /** Returns the bytes that go with it. */
+    abstract long size();
+
+    /** Returns how many moves the step adds to the plan: 1, 0 or -1. */
+    final int priceOfStep(Host to) {
+        return price(to) - price(host());
+    }
+}

@@ -1,0 +1,118 @@
+package io.barnabas.broker.client.balance;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Knows which pieces each host has, in all and of each group, and how uneven that is. */
+final class Tally {
+    /** The hosts among which pieces are evened out. */
+    final List<Host> open;
+
+    private final Cell[][] cellsByGroup;
+    private final List<List<Cell>> cellsByHost = new ArrayList<>();
+    private final int[] totals;
+    private int cells;
+    private long hostSquares;
+    private long cellSquares;
+    private long moves;
+
+    /** The pieces of one group on one host. Cells are numbered from 0. */
+    record Cell(int number, int group, Host host, List<Piece> pieces) {}
+
+    /** What the planner makes small, the most important first. A sum of squares is least when its terms are even. */
+    record Cost(long hostSquares, long cellSquares, long moves) {
+        private static final Comparator<Cost> ORDER = Comparator.comparingLong(Cost::hostSquares)
+                .thenComparingLong(Cost::cellSquares)
+                .thenComparingLong(Cost::moves);
+
+        boolean isBelow(Cost other) {
+            return ORDER.compare(this, other) < 0;
+        }
+    }
+
+    Tally(List<Host> hosts, int groups) {
+        open = hosts.stream().filter(host -> host.open).toList();
+        cellsByGroup = new Cell[groups][hosts.size()];
+        totals = new int[hosts.size()];
+        for (int i = 0; i < hosts.size(); i++) {
+            cellsByHost.add(new ArrayList<>());
+        }
+    }
+
+    int groups() {
+        return cellsByGroup.length;
+    }
+
+    int hosts() {
+        return totals.length;
+    }
+
+    int total(Host host) {
+        return totals[host.index];
+    }
+
+    int count(int group, Host host) {
+        Cell cell = cell(group, host);
+        return cell == null ? 0 : cell.pieces.size();
+    }
+
+    /** Returns null if the host has never had a piece of the group. */
+    Cell cell(int group, Host host) {
+        return cellsByGroup[group][host.index];
+    }
+
+    List<Cell> cells(Host host) {
+        return cellsByHost.get(host.index);
+    }
+
+    /** Returns a copy, which moves do not change. */
+    List<Piece> pieces(Host host) {
+        List<Piece> pieces = new ArrayList<>(total(host));
+        cells(host).forEach(cell -> pieces.addAll(cell.pieces));
+        return pieces;
+    }
+
+    /** Tells whether the step leaves the group of the piece at least as even as it is. */
+    boolean canSpare(Piece piece, Host to) {
+        return piece.cell.pieces.size() > count(piece.group, to);
+    }
+
+    Cost cost() {
+        return new Cost(hostSquares, cellSquares, moves);
+    }
+
+    void move(Piece piece, Host to) {
+        remove(piece);
+        piece.go(to);
+        add(piece);
+    }
+
+    void add(Piece piece) {
+        Host host = piece.host();
+        Cell cell = cell(piece.group, host);
+        if (cell == null) {
+            cell = new Cell(cells++, piece.group, host, new ArrayList<>(2));
+            cellsByGroup[piece.group][host.index] = cell;
+            cells(host).add(cell);
+        }
+        hostSquares += 2L * totals[host.index]++ + 1;
+        cellSquares += 2L * cell.pieces.size() + 1;
+        moves += piece.price(host);
+        piece.cell = cell;
+        piece.positionInCell = cell.pieces.size();
+        cell.pieces.add(piece);
+    }
+
+    void remove(Piece piece) {
+        Cell cell = piece.cell;
+        Piece last = cell.pieces.remove(cell.pieces.size() - 1);
+        if (last != piece) {
+            last.positionInCell = piece.positionInCell;
+            cell.pieces.set(last.positionInCell, last);
+        }
+        hostSquares -= 2L * --totals[cell.host.index] + 1;
+        cellSquares -= 2L * cell.pieces.size() + 1;
+        moves -= piece.price(cell.host);
+    }
+}
