@@ -120,6 +120,9 @@ final class ConfigChanges {
         if (ofOneBroker) {
             try {
                 if (Integer.parseInt(change.resourceName()) != cluster.brokerId()) {
+                    if (onlyLiftsCordon(change)) {
+                        return null;
+                    }
                     return Outcome.invalidRequest("Unexpected broker id, expected " + cluster.brokerId()
                             + ", but received " + change.resourceName());
                 }
@@ -147,6 +150,14 @@ final class ConfigChanges {
             warnOfIdleKeys(change);
         }
         return null;
+    }
+
+    /** This needs no check by the broker itself, which may have stopped for good. */
+    private static boolean onlyLiftsCordon(ConfigChange change) {
+        return !change.replacesAll()
+                && change.items().size() == 1
+                && change.items().get(0).operation() == ConfigChange.DELETE
+                && change.items().get(0).name().equals("cordoned.log.dirs");
     }
 
     private static Outcome apply(Map<String, String> values, ConfigChange.Item item) {

@@ -20,6 +20,7 @@ import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
+import io.barnabas.broker.tool.cluster.Joining;
 import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.broker.tool.terminal.Subcommands;
 import io.barnabas.broker.tool.terminal.Subcommands.Mistake;
@@ -48,6 +49,7 @@ public final class StorageTool {
                             "feature-dependencies", "prints what a feature level needs", StorageTool::declareFeature),
                     new Subcommand("random-uuid", "prints a new id", parser -> {})));
 
+    private static final String JOIN = "join";
     private static final String ELR = "eligible.leader.replicas.version";
     /** KIP-966 needs partition records with these replicas. */
     private static final int LEVEL_WITH_ELR = 23;
@@ -79,7 +81,13 @@ public final class StorageTool {
                 case "info" -> {
                     return info(config(arguments), out);
                 }
-                case "format" -> format(arguments, out);
+                case "format" -> {
+                    if (arguments.has(JOIN)) {
+                        join(arguments, out, err);
+                    } else {
+                        format(arguments, out);
+                    }
+                }
                 case "version-mapping" -> versionMapping(arguments, out);
                 case "feature-dependencies" -> featureDependencies(arguments, out);
                 default -> out.println(Uuid.random());
@@ -88,7 +96,7 @@ public final class StorageTool {
         } catch (Mistake e) {
             COMMANDS.printMistake(e.getMessage(), err);
             return 1;
-        } catch (Refusal | ConfigException e) {
+        } catch (Refusal | io.barnabas.broker.tool.launch.Refusal | ConfigException e) {
             err.println(e.getMessage());
             return 1;
         }
@@ -125,6 +133,14 @@ public final class StorageTool {
         parser.acceptsAll(List.of("ignore-formatted", "g"), "skips directories that are formatted");
         parser.acceptsAll(List.of("standalone", "s"), "makes this controller the only voter of a new cluster");
         parser.acceptsAll(List.of("no-initial-controllers", "N"), "prepares a node that joins a cluster");
+        parser.accepts(JOIN, "prepares a node that joins the cluster of this broker, and fetches the cluster id")
+                .withRequiredArg()
+                .describedAs("HOST:PORT");
+        parser.accepts("command-config", "with --join: a Kafka client file for TLS and SASL")
+                .withRequiredArg()
+                .describedAs("FILE");
+        parser.accepts("yes", "with --join: formats, instead of showing what would be done");
+        parser.accepts("json", "with --join: prints JSON");
     }
 
     private static String required(Parsed arguments, String name, String letter) {
@@ -196,7 +212,53 @@ public final class StorageTool {
         return shown;
     }
 
+    /** Formats the empty directories of a node for a running cluster, which has its levels, users and voters. */
+    private static void join(Parsed arguments, PrintStream out, PrintStream err) {
+        for (var option : List.of("standalone", "initial-controllers", "release-version", "feature", "add-scram")) {
+            if (arguments.has(option)) {
+                throw new Refusal("--" + option + " is for a new cluster, and --join for one that exists.");
+            }
+        }
+        var config = config(arguments);
+        var empty = directories(config);
+        empty.removeIf(dir -> Files.exists(dir.resolve(MetaProperties.FILE)));
+        var joining = new Joining(config, out, arguments.has("json"));
+        var clusterId = joining.clusterId(
+                arguments.last(JOIN).orElseThrow(), arguments.last("command-config"), empty.isEmpty(), err::println);
+        if (!arguments.last("cluster-id").orElse(clusterId).equals(clusterId)) {
+            throw new Refusal("The cluster has the id " + clusterId + ", not that of --cluster-id.");
+        }
+        directories(config).stream()
+                .filter(dir -> !empty.contains(dir))
+                .forEach(dir -> checkIdentity(dir, clusterId, config));
+        joining.plan(clusterId, empty, arguments.has("yes"));
+        if (!empty.isEmpty() && !arguments.has("yes")) {
+            return;
+        }
+        var owner = DataOwner.of(config);
+        try {
+            if (empty.contains(config.metadataLogDir())) {
+                writeVoters(arguments, config, Map.of());
+            }
+            empty.forEach(dir -> writeIdentity(dir, clusterId, config.nodeId(), Uuid.random()));
+        } finally {
+            owner.receiveNewFiles().forEach(joining::note);
+        }
+        joining.done(clusterId);
+    }
+
+    private static void checkIdentity(Path dir, String clusterId, BrokerConfig config) {
+        var known = identity(dir);
+        checkSame(dir, "cluster.id", clusterId, DirectoryIdentity.clusterId(known));
+        checkSame(dir, "node.id", Integer.toString(config.nodeId()), DirectoryIdentity.nodeId(known));
+    }
+
     private static void format(Parsed arguments, PrintStream out) {
+        for (var option : List.of("command-config", "yes", "json")) {
+            if (arguments.has(option)) {
+                throw new Mistake("--" + option + " needs --join");
+            }
+        }
         var clusterId = required(arguments, "cluster-id", "t");
         if (clusterId.isBlank()) {
             throw new Refusal("The cluster id must not be empty. `kafka-storage.sh random-uuid` prints a new one.");
@@ -215,9 +277,7 @@ public final class StorageTool {
                 empty.add(dir);
                 continue;
             }
-            var known = identity(dir);
-            checkSame(dir, "cluster.id", clusterId, DirectoryIdentity.clusterId(known));
-            checkSame(dir, "node.id", Integer.toString(config.nodeId()), DirectoryIdentity.nodeId(known));
+            checkIdentity(dir, clusterId, config);
             if (!arguments.has("ignore-formatted")) {
                 throw new Refusal(
                         "Log directory " + dir

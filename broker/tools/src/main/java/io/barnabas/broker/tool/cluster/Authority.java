@@ -3,6 +3,7 @@ package io.barnabas.broker.tool.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -29,15 +30,33 @@ final class Authority {
     private static final int PEM_LINE_CHARS = 64;
 
     private final Path store;
-    private final String password = Secrets.generate();
+    private final String password;
 
-    private Authority(Path store) {
+    private Authority(Path store, String password) {
         this.store = store;
+        this.password = password;
+    }
+
+    static boolean exists(Path secrets) {
+        return Files.exists(secrets.resolve("ca.p12")) && Files.exists(secrets.resolve("ca.password"));
+    }
+
+    /** Opens a copy of the keystore, so that a command that is killed cannot damage the only key of the CA. */
+    static Authority open(Path secrets) throws IOException {
+        var copy = Files.copy(
+                secrets.resolve("ca.p12"), secrets.resolve("ca-copy.p12"), StandardCopyOption.REPLACE_EXISTING);
+        return new Authority(
+                copy, Files.readString(secrets.resolve("ca.password")).strip());
+    }
+
+    /** Deletes the copy that {@link #open} has made. */
+    void discard() throws IOException {
+        Files.deleteIfExists(store);
     }
 
     /** Creates ca.p12 and ca.password in a folder that only its owner can enter. */
     static Authority create(Path secrets) throws IOException, InterruptedException {
-        var authority = new Authority(secrets.resolve("ca.p12"));
+        var authority = new Authority(secrets.resolve("ca.p12"), Secrets.generate());
         // A start that has failed may have left one.
         Files.deleteIfExists(authority.store);
         Secrets.write(secrets.resolve("ca.password"), authority.password + "\n");

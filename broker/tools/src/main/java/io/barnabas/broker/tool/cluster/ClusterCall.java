@@ -37,6 +37,10 @@ final class ClusterCall implements AutoCloseable {
         return invocation;
     }
 
+    Report report() {
+        return new Report(invocation.out(), options.has(JSON));
+    }
+
     /** The node that the user has named. */
     Optional<Integer> node() {
         return options.word("node").map(given -> {

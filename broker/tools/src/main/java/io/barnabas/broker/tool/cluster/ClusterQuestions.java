@@ -197,7 +197,7 @@ final class ClusterQuestions {
      * Brokers leave out the topics that a user may not describe, and a restart would then look safe although it is not.
      * Only a user who may describe all topics learns that this one does not exist.
      */
-    private static void needAllTopics(Client broker) {
+    static void needAllTopics(Client broker) {
         var unknown = broker.metadata(List.of("-barnabas-cluster-status"), false);
         if (unknown.topics().get(0).errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
             throw new ApiException(

@@ -12,6 +12,9 @@ import io.barnabas.broker.tool.launch.Usage;
 import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.protocol.ApiException;
 
+import static io.barnabas.broker.tool.cluster.ClusterCall.JSON;
+import static io.barnabas.broker.tool.cluster.ClusterCall.YES;
+
 /** {@code barnabas cluster}: finds the action, and reads its options. */
 public final class ClusterTool {
     private static final String COMMAND = "cluster";
@@ -26,7 +29,9 @@ public final class ClusterTool {
             new Action("status", OF_START, FLAGS_OF_START, ClusterStatus::run),
             BalanceAction.ACTION,
             new Action("stop", OF_START, FLAGS_OF_START, StartAndStop::stop),
-            new Action("kill", OF_START, FLAGS_OF_START, StartAndStop::kill));
+            new Action("kill", OF_START, FLAGS_OF_START, StartAndStop::kill),
+            new Action("add", List.of("--port"), List.of(YES, JSON), AddNode::run),
+            new Action("upgrade", List.of(), List.of(YES, JSON), Upgrade::run));
 
     private ClusterTool() {}
 

@@ -1,19 +1,28 @@
 package io.barnabas.broker.tool.cluster;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.QuorumVoter;
+import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.broker.tool.process.NodeSettings;
@@ -29,36 +38,68 @@ record LocalCluster(Path home) {
 
     /** Writes the configuration of new nodes without security, and formats their directories. */
     void create(List<NodePorts> ports) throws IOException {
-        format(ports.size());
-        // Write these files last, because a node with this file counts as complete.
-        for (int id = ports.size(); id > 0; id--) {
+        var configurations = new ArrayList<String>();
+        for (int id = 1; id <= ports.size(); id++) {
             var own = ports.get(id - 1);
             var listeners = "listeners=PLAINTEXT://127.0.0.1:" + own.clients() + ",CONTROLLER://127.0.0.1:"
                     + own.controller() + "\nadmin.listeners=127.0.0.1:" + own.page();
-            Files.writeString(file(id), configuration(id, ports, listeners));
+            configurations.add(configuration(id, ports, listeners));
+        }
+        format(ports, configurations);
+        begin();
+        for (int id = 1; id <= ports.size(); id++) {
+            Files.writeString(file(id), configurations.get(id - 1));
+        }
+        complete();
+    }
+
+    /** Call this before the first file of a new cluster is written. Until {@link #complete}, none of them counts. */
+    void begin() throws IOException {
+        Files.write(unfinishedMark(), new byte[0]);
+        for (int id : idsWith("\\.properties")) {
+            Files.delete(file(id));
         }
     }
 
-    void format(int nodes) throws IOException {
+    void complete() throws IOException {
+        Files.delete(unfinishedMark());
+    }
+
+    private Path unfinishedMark() {
+        return home.resolve("unfinished");
+    }
+
+    /** Formats the directories of a new cluster, in which all nodes are voters. */
+    void format(List<NodePorts> ports, List<String> configurations) throws IOException {
         var clusterId = Uuid.random().toString();
-        for (int id = 1; id <= nodes; id++) {
+        var voters = IntStream.rangeClosed(1, ports.size())
+                .mapToObj(id -> new QuorumVoter(id, "127.0.0.1", ports.get(id - 1).controller()))
+                .toList();
+        for (int id = 1; id <= ports.size(); id++) {
             DirectoryIdentity.format(directory(id), clusterId, id, Uuid.random());
+            InitialVoters.write(parsed(configurations.get(id - 1)), voters);
         }
+    }
+
+    static BrokerConfig parsed(String configuration) throws IOException {
+        var properties = new Properties();
+        properties.load(new StringReader(configuration));
+        return BrokerConfig.of(properties.stringPropertyNames().stream()
+                .collect(Collectors.toMap(key -> key, properties::getProperty)));
     }
 
     /** The text of a node's file, with some lines about its listeners. */
     String configuration(int id, List<NodePorts> ports, String listeners) {
         int nodes = ports.size();
-        var voters = IntStream.rangeClosed(1, nodes)
-                .mapToObj(voter -> voter + "@127.0.0.1:" + ports.get(voter - 1).controller())
-                .collect(Collectors.joining(","));
+        var controllers =
+                ports.stream().map(own -> "127.0.0.1:" + own.controller()).collect(Collectors.joining(","));
         return String.format(
                 Locale.ROOT,
                 """
                 # Node %1$d of a cluster on one machine, made by "barnabas cluster start". You may change it and start the node again.
                 process.roles=broker,controller
                 node.id=%1$d
-                controller.quorum.voters=%3$s
+                controller.quorum.bootstrap.servers=%3$s
                 %4$s
                 controller.listener.names=CONTROLLER
                 log.dirs=%5$s
@@ -77,7 +118,7 @@ record LocalCluster(Path home) {
                 """,
                 id,
                 Math.min(nodes, 3),
-                voters,
+                controllers,
                 listeners,
                 ClientFile.escaped(directory(id).toString()),
                 nodes > 1 ? 2 : 1);
@@ -85,7 +126,44 @@ record LocalCluster(Path home) {
 
     /** The ids of the nodes; none if there is no cluster here. */
     List<Integer> nodes() {
-        return Stream.iterate(1, id -> Files.exists(file(id)), id -> id + 1).toList();
+        return Files.exists(unfinishedMark()) ? List.of() : idsWith("\\.properties");
+    }
+
+    /** The nodes that "cluster add" has begun and not finished. */
+    List<Integer> joining() {
+        return idsWith("\\.joining");
+    }
+
+    /** Also counts removed nodes, whose data a new one must not take over. */
+    int highestId() {
+        return idsWith("([.-].*)?").stream().reduce(0, Math::max);
+    }
+
+    private List<Integer> idsWith(String ending) {
+        var names = home.toFile().list();
+        var pattern = Pattern.compile("node-(0|[1-9][0-9]{0,8})" + ending);
+        return Stream.of(names == null ? new String[0] : names)
+                .map(pattern::matcher)
+                .filter(Matcher::matches)
+                .map(found -> Integer.valueOf(found.group(1)))
+                .sorted()
+                .toList();
+    }
+
+    /** Keeps a node from starting again. Its data stays. */
+    void retire(int id) throws IOException {
+        if (Files.exists(file(id))) {
+            Files.move(file(id), removedFile(id), StandardCopyOption.ATOMIC_MOVE);
+        }
+        Files.deleteIfExists(joiningFile(id));
+    }
+
+    Path joiningFile(int id) {
+        return home.resolve("node-" + id + ".joining");
+    }
+
+    Path removedFile(int id) {
+        return home.resolve("node-" + id + ".properties.removed");
     }
 
     /** Refuses if there is no cluster here, or if it lacks this node. */

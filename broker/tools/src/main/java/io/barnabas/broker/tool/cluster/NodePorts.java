@@ -56,6 +56,15 @@ record NodePorts(int clients, int controller, int brokers, int page) {
                 .toList();
     }
 
+    /** The first free port from this one on. */
+    static int next(int from, IntPredicate isFree) {
+        return IntStream.rangeClosed(from, HIGHEST)
+                .filter(port -> !WELL_KNOWN.contains(port) && isFree.test(port))
+                .findFirst()
+                .orElseThrow(() ->
+                        new Refusal("There is no free port from " + from + " on. Choose a lower one with --port."));
+    }
+
     @SuppressWarnings("AddressSelection") // The nodes listen on exactly this address.
     static boolean isFree(int port) {
         try (var socket = new ServerSocket()) {

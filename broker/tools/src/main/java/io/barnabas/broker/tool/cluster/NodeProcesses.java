@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.tool.launch.Daemon;
@@ -71,14 +72,7 @@ final class NodeProcesses {
             if (running.containsKey(id)) {
                 call.out().println("Node " + id + " is already running.");
             } else {
-                starting.put(
-                        id,
-                        Daemon.start(
-                                call,
-                                cluster.settings(id),
-                                List.of(cluster.file(id).toString()),
-                                cluster.logs(id),
-                                Daemon.USUAL_NAME));
+                starting.put(id, launch(id));
             }
         }
         if (call.isWatched() && !starting.isEmpty()) {
@@ -86,13 +80,13 @@ final class NodeProcesses {
         }
         boolean hasFailed = false;
         for (var daemon : starting.entrySet()) {
-            hasFailed |= !await(daemon.getKey(), daemon.getValue(), node.isEmpty());
+            hasFailed |= !await(daemon.getKey(), daemon.getValue(), node.isEmpty(), call.out()::println);
         }
         if (hasFailed) {
             return 1;
         }
         call.out().println("Clients connect to " + cluster.bootstrapServers());
-        cluster.settings(node.orElse(1)).list("admin.listeners").stream()
+        cluster.settings(node.orElse(cluster.nodes().get(0))).list("admin.listeners").stream()
                 .findFirst()
                 .map(AdminListener::parse)
                 .ifPresent(page -> call.out()
@@ -100,13 +94,31 @@ final class NodeProcesses {
         return 0;
     }
 
+    private Daemon launch(int id) throws IOException {
+        return Daemon.start(
+                call, cluster.settings(id), List.of(cluster.file(id).toString()), cluster.logs(id), Daemon.USUAL_NAME);
+    }
+
+    /** Starts a node unless it runs, and tells whether it does now. */
+    boolean ensureRunning(int id, Consumer<String> sentences) throws IOException, InterruptedException {
+        return running.containsKey(id) || await(id, launch(id), true, sentences);
+    }
+
+    void ensureStopped(int id, Consumer<String> sentences) throws IOException, InterruptedException {
+        if (running.containsKey(id)) {
+            end("TERM", Optional.of(id));
+            sentences.accept("Node " + id + " has stopped.");
+        }
+    }
+
     /** Tells whether a node has started. What a single start would print goes into its file start.out. */
-    private boolean await(int id, Daemon daemon, boolean withOthers) throws IOException, InterruptedException {
+    private boolean await(int id, Daemon daemon, boolean withOthers, Consumer<String> sentences)
+            throws IOException, InterruptedException {
         var lines = new ArrayList<String>();
         try {
             var state = daemon.await(lines::add, withOthers);
             lines.add(state);
-            call.out().println("Node " + id + ": " + state);
+            sentences.accept("Node " + id + ": " + state);
             return true;
         } catch (Refusal failed) {
             lines.add(failed.getMessage());

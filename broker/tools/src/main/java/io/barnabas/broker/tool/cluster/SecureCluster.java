@@ -1,19 +1,25 @@
 package io.barnabas.broker.tool.cluster;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Properties;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.access.Acl;
+import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.client.access.Permission;
+import io.barnabas.broker.client.access.ResourcePattern;
 import io.barnabas.broker.client.security.Scram;
-import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.security.users.ScramRecords;
 import io.barnabas.broker.tool.security.ClientFile;
@@ -23,9 +29,10 @@ import io.barnabas.broker.tool.security.Secrets;
 /** What {@code barnabas cluster start --secure} adds to a cluster on this machine. */
 record SecureCluster(LocalCluster cluster) {
     private static final String ADMIN = "admin";
+    private static final String SUPER_USERS = "super.users";
 
     static boolean exists(LocalCluster cluster) {
-        return !cluster.settings(1).text("authorizer.class.name").isEmpty();
+        return !cluster.settings(cluster.nodes().get(0)).text("authorizer.class.name").isEmpty();
     }
 
     private Path secrets() {
@@ -54,11 +61,63 @@ record SecureCluster(LocalCluster cluster) {
                     + security(ports.size(), keystore, password, metricsToken));
             Secrets.folder(cluster.directory(id));
         }
-        cluster.format(ports.size());
+        cluster.format(ports, configurations);
         createAdministrator(ports, configurations);
-        // Write these files last, because a node with this file counts as complete.
-        for (int id = ports.size(); id > 0; id--) {
+        cluster.begin();
+        for (int id = 1; id <= ports.size(); id++) {
             Secrets.write(cluster.file(id), configurations.get(id - 1));
+        }
+        cluster.complete();
+    }
+
+    /** Whether the cluster was created with --secure, and so can sign the certificate of another node. */
+    boolean hasAuthority() {
+        return Authority.exists(secrets()) && exists(cluster);
+    }
+
+    /** Creates the certificate and the private directory of one more node, and puts the keystore into its file. */
+    void equip(int id, NodeFile file) throws IOException, InterruptedException {
+        var keystore = secrets().resolve("node-" + id + ".p12");
+        var authority = Authority.open(secrets());
+        try {
+            file.set("ssl.keystore.location", keystore)
+                    .set("ssl.keystore.password", authority.issue("node-" + id, keystore));
+        } finally {
+            authority.discard();
+        }
+        Secrets.folder(cluster.directory(id));
+    }
+
+    /** Nodes read super.users only when they start. Until then, an ACL gives the new node its rights. */
+    void admit(int id, Client client) throws IOException, InterruptedException {
+        changeSuperUsers(users -> users.add(principal(id)));
+        Membership.change(() -> new AclAdmin(client).create(List.of(rights(id))));
+    }
+
+    void dismiss(int id, Client client) throws IOException, InterruptedException {
+        changeSuperUsers(users -> users.remove(principal(id)));
+        Membership.change(() -> new AclAdmin(client).delete(List.of(rights(id))));
+    }
+
+    private static String principal(int id) {
+        return "User:CN=node-" + id;
+    }
+
+    private static Acl rights(int id) {
+        return new Acl(ResourcePattern.CLUSTER, principal(id), Acl.WILDCARD, Operation.ALL, Permission.ALLOW);
+    }
+
+    private void changeSuperUsers(Predicate<Set<String>> change) throws IOException {
+        for (int id : cluster.nodes()) {
+            var users = Stream.of(cluster.settings(id).text(SUPER_USERS).split(";", -1))
+                    .map(String::strip)
+                    .filter(user -> !user.isEmpty())
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+            if (change.test(users)) {
+                new NodeFile(cluster.file(id))
+                        .set(SUPER_USERS, String.join(";", users))
+                        .write(cluster.file(id));
+            }
         }
     }
 
@@ -68,20 +127,13 @@ record SecureCluster(LocalCluster cluster) {
                 .map(mechanism -> ScramRecords.of(mechanism, ADMIN, password))
                 .toList();
         for (var configuration : configurations) {
-            InitialUsers.write(parsed(configuration), credentials);
+            InitialUsers.write(LocalCluster.parsed(configuration), credentials);
         }
         var servers = ports.stream().map(own -> "127.0.0.1:" + own.clients()).collect(Collectors.joining(","));
         var files = new LoginFiles(
                 LoginFiles.connection(servers, authorityFile()), ADMIN, password, List.of(Scram.values()));
         Secrets.write(cluster.adminFile(), files.forJava());
         Secrets.write(librdkafkaFile(), files.forLibrdkafka());
-    }
-
-    private static BrokerConfig parsed(String configuration) throws IOException {
-        var properties = new Properties();
-        properties.load(new StringReader(configuration));
-        return BrokerConfig.of(properties.stringPropertyNames().stream()
-                .collect(Collectors.toMap(key -> key, properties::getProperty)));
     }
 
     private static String listeners(NodePorts ports) {
@@ -119,7 +171,7 @@ record SecureCluster(LocalCluster cluster) {
                 "org.apache.kafka.common.security.scram.ScramLoginModule required;",
                 ADMIN,
                 IntStream.rangeClosed(1, nodes)
-                        .mapToObj(id -> "User:CN=node-" + id)
+                        .mapToObj(SecureCluster::principal)
                         .collect(Collectors.joining(";")),
                 metricsToken);
     }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.tool.cluster.ClusterTool;
+
 /** {@code barnabas completion}: prints a shell script that completes commands and options. */
 final class CompletionCommand {
     /** The commands that bin/barnabas runs without this program. */
@@ -20,6 +22,22 @@ final class CompletionCommand {
             "image",
             "version",
             "help");
+
+    private static final List<String> OF_FORMAT = List.of(
+            "--config",
+            "--cluster-id",
+            "--join",
+            "--command-config",
+            "--yes",
+            "--json",
+            "--standalone",
+            "--initial-controllers",
+            "--no-initial-controllers",
+            "--ignore-formatted",
+            "--release-version",
+            "--feature",
+            "--add-scram",
+            "--help");
 
     static final Command COMPLETION = new Command(
             "completion",
@@ -41,6 +59,9 @@ final class CompletionCommand {
         line(script, "  local choices=");
         line(script, "  case \"$COMP_CWORD ${COMP_WORDS[1]} ${COMP_WORDS[2]}\" in");
         line(script, "    \"1 \"*) choices=\"" + String.join(" ", first) + "\" ;;");
+        choices(script, "\"2 cluster \"*", ClusterTool.actions());
+        ClusterTool.actions().forEach(action -> choices(script, "*\" cluster " + action + "\"", ClusterTool.options(action)));
+        choices(script, "*\" format \"*", OF_FORMAT);
         for (var family : Commands.FAMILIES) {
             var commands = Commands.family(family);
             if (commands.get(0).name().contains(" ")) {
@@ -57,6 +78,10 @@ final class CompletionCommand {
         line(script, "}");
         line(script, "complete -o default -F _barnabas barnabas");
         call.out().print(script);
+    }
+
+    private static void choices(StringBuilder script, String pattern, List<String> words) {
+        line(script, "    " + pattern + ") choices=\"" + String.join(" ", words) + "\" ;;");
     }
 
     private static void line(StringBuilder script, String line) {

@@ -1,0 +1,139 @@
+package io.barnabas.broker.tool.cluster;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.format.Release;
+import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.UpdateFeaturesRequest;
+import io.barnabas.protocol.message.UpdateFeaturesResponse;
+
+/** {@code barnabas cluster upgrade}: raises all feature levels to those of this version, in one step. */
+final class Upgrade {
+    private static final String METADATA = "metadata.version";
+    private static final byte UPGRADE = 1;
+
+    /** A feature whose level is too low. */
+    record Raise(String feature, int from, int to) {
+        String inWords() {
+            return "raise " + feature + " from " + name(from) + " to " + name(to);
+        }
+
+        private String name(int level) {
+            return Release.ofLevel(level)
+                    .filter(release -> feature.equals(METADATA))
+                    .map(Release::name)
+                    .orElse(Integer.toString(level));
+        }
+    }
+
+    private Upgrade() {}
+
+    static int run(ClusterCall call) throws InterruptedException {
+        call.needNoNode();
+        var client = call.client();
+        var report = call.report();
+        var members = new Membership(client).read();
+        var answers = new TreeMap<Integer, ApiVersionsResponse>();
+        for (int broker : members.brokers().keySet()) {
+            versions(client, members, broker).ifPresent(answer -> answers.put(broker, answer));
+        }
+        var raises = raises(answers);
+        if (raises.isEmpty()) {
+            report.tell("upgraded", "The cluster has the newest feature levels of this version.", Map.of());
+            return 0;
+        }
+        var obstacles = obstacles(members, answers, raises);
+        if (obstacles.isEmpty()) {
+            // Only the controller knows what the other controllers support.
+            refusal(client, raises, true).ifPresent(obstacles::add);
+        }
+        var features = raises.stream()
+                .map(raise -> new TreeMap<>(Map.of("name", raise.feature(), "from", raise.from(), "to", raise.to())))
+                .toList();
+        report.plan(
+                "Upgrade the cluster:",
+                raises.stream().map(Raise::inWords).toList(),
+                Map.of("features", features, "obstacles", obstacles));
+        if (!obstacles.isEmpty()) {
+            throw new Refusal("Not all nodes are ready, so nothing was changed.\n" + String.join("\n", obstacles));
+        }
+        report.note("This cannot be undone: nodes that lack these levels can no longer join.");
+        if (!call.options().has(ClusterCall.YES)) {
+            report.askForYes();
+            return 0;
+        }
+        Membership.change(() -> refusal(client, raises, false).ifPresent(reason -> {
+            throw new Refusal(reason);
+        }));
+        report.tell("upgraded", "The cluster has the newest feature levels of this version now.", Map.of());
+        return 0;
+    }
+
+    private static Optional<ApiVersionsResponse> versions(Client client, Members members, int broker) {
+        try {
+            return members.isUnfenced(broker) ? Optional.of(client.versions(broker)) : Optional.empty();
+        } catch (ApiException silent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Never lowers a level, and leaves {@code kraft.version} to the configuration of the controllers. */
+    static List<Raise> raises(Map<Integer, ApiVersionsResponse> answers) {
+        var current = new TreeMap<String, Integer>();
+        answers.values().stream()
+                .max(Comparator.comparingLong(ApiVersionsResponse::finalizedFeaturesEpoch))
+                .orElseThrow(() -> new Refusal("No broker tells the feature levels at its advertised address."))
+                .finalizedFeatures()
+                .forEach(feature -> current.put(feature.name(), (int) feature.maxVersionLevel()));
+        return Release.latest().levels().entrySet().stream()
+                .map(newest -> new Raise(newest.getKey(), current.getOrDefault(newest.getKey(), 0), newest.getValue()))
+                .filter(raise -> raise.from() < raise.to())
+                .toList();
+    }
+
+    /** A sentence for each node that is not ready. One that is down might come back with an older version. */
+    static List<String> obstacles(Members members, Map<Integer, ApiVersionsResponse> answers, List<Raise> raises) {
+        var obstacles = new ArrayList<String>();
+        for (int id : members.ids()) {
+            boolean isBroker = members.brokers().containsKey(id);
+            if (isBroker ? !answers.containsKey(id) : !members.isLiveVoter(id)) {
+                obstacles.add("Node " + id + " does not answer. Start it, or remove it with \"barnabas cluster remove "
+                        + id + "\".");
+            } else if (isBroker) {
+                raises.stream()
+                        .filter(raise -> answers.get(id).supportedFeatures().stream()
+                                .noneMatch(known ->
+                                        known.name().equals(raise.feature()) && known.maxVersion() >= raise.to()))
+                        .findFirst()
+                        .ifPresent(raise -> obstacles.add("Node " + id + " does not support " + raise.feature() + " "
+                                + raise.name(raise.to()) + ". Restart it with the new version."));
+            }
+        }
+        return obstacles;
+    }
+
+    private static Optional<String> refusal(Client client, List<Raise> raises, boolean onlyChecks) {
+        var request = new UpdateFeaturesRequest().validateOnly(onlyChecks);
+        raises.forEach(raise -> request.featureUpdates()
+                .add(new UpdateFeaturesRequest.FeatureUpdateKey()
+                        .feature(raise.feature())
+                        .maxVersionLevel((short) raise.to())
+                        .upgradeType(UPGRADE)));
+        UpdateFeaturesResponse response = client.ask(request);
+        if (response.errorCode() == ErrorCode.INVALID_UPDATE_VERSION.code()) {
+            return Optional.of("The controller refuses: " + response.errorMessage());
+        }
+        Client.check(response.errorCode(), response.errorMessage());
+        response.results().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+        return Optional.empty();
+    }
+}
