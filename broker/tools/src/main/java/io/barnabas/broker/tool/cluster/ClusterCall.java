@@ -1,19 +1,24 @@
 package io.barnabas.broker.tool.cluster;
 
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.tool.balance.MoveOptions;
 import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.launch.Options;
 import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.terminal.Streams;
 
 /** The arguments of an {@link Action}, and the cluster that they name. It connects when a command first needs it. */
 final class ClusterCall implements AutoCloseable {
     static final String YES = "--yes";
     static final String JSON = "--json";
+    static final String RATE = "--rate";
 
     /** Long enough for the election of a controller after one has hung. */
     private static final int RETRY_MS = 30_000;
@@ -35,6 +40,22 @@ final class ClusterCall implements AutoCloseable {
 
     Invocation invocation() {
         return invocation;
+    }
+
+    Streams streams() {
+        return new Streams(InputStream.nullInputStream(), invocation.out(), invocation.err(), invocation.isWatched());
+    }
+
+    MoveOptions moveOptions() {
+        var rate = OptionalLong.empty();
+        for (var text : options.values(RATE)) {
+            try {
+                rate = MoveOptions.rate(text);
+            } catch (IllegalArgumentException e) {
+                throw options.wrong(e.getMessage());
+            }
+        }
+        return new MoveOptions(options.has(YES), options.has(JSON), rate);
     }
 
     Report report() {

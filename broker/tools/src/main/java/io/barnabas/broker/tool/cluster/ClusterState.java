@@ -269,7 +269,7 @@ record ClusterState(
                             && partitions.stream()
                                     .noneMatch(partition -> partition.replicas().contains(node.id())))
                     .forEach(node -> lines.add("If node " + node.id() + " is gone for good, remove it with"
-                            + " \"kafka-cluster.sh unregister" + bootstrapServer() + " --id " + node.id() + "\"."));
+                            + " \"barnabas cluster remove " + node.id() + bootstrapServer() + "\"."));
             lines.add(WAIT);
             return lines;
         }

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.tool.balance.LeftThrottle;
+
 /**
  * {@code barnabas cluster status}: prints the state of a cluster, or whether one node can be restarted.
  *
@@ -20,7 +22,13 @@ record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits) {
     static int run(ClusterCall call) throws InterruptedException {
         var node = call.node();
         call.target().local().ifPresent(cluster -> cluster.need(node));
-        return new ClusterStatus(call.invocation().out(), node, call.options().has("--wait")).show(call::state);
+        var out = call.invocation().out();
+        int code = new ClusterStatus(out, node, call.options().has("--wait")).show(call::state);
+        // While nodes are down, further questions would only delay the report.
+        if (code == 0 && node.isEmpty()) {
+            LeftThrottle.sentence(call.client()).ifPresent(out::println);
+        }
+        return code;
     }
 
     /** Returns the exit code. */

@@ -13,6 +13,7 @@ import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.protocol.ApiException;
 
 import static io.barnabas.broker.tool.cluster.ClusterCall.JSON;
+import static io.barnabas.broker.tool.cluster.ClusterCall.RATE;
 import static io.barnabas.broker.tool.cluster.ClusterCall.YES;
 
 /** {@code barnabas cluster}: finds the action, and reads its options. */
@@ -27,10 +28,11 @@ public final class ClusterTool {
     private static final List<Action> ACTIONS = List.of(
             new Action("start", OF_START, FLAGS_OF_START, StartAndStop::start),
             new Action("status", OF_START, FLAGS_OF_START, ClusterStatus::run),
-            BalanceAction.ACTION,
             new Action("stop", OF_START, FLAGS_OF_START, StartAndStop::stop),
             new Action("kill", OF_START, FLAGS_OF_START, StartAndStop::kill),
             new Action("add", List.of("--port"), List.of(YES, JSON), AddNode::run),
+            new Action("remove", List.of(RATE), List.of(RemoveNode.WAIT, YES, JSON), RemoveNode::run),
+            BalanceAction.ACTION,
             new Action("upgrade", List.of(), List.of(YES, JSON), Upgrade::run));
 
     private ClusterTool() {}

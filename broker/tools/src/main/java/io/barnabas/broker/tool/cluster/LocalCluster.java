@@ -129,6 +129,19 @@ record LocalCluster(Path home) {
         return Files.exists(unfinishedMark()) ? List.of() : idsWith("\\.properties");
     }
 
+    /** Whether the nodes here belong to this cluster. */
+    boolean hasId(String clusterId) {
+        for (int id : nodes()) {
+            try {
+                return DirectoryIdentity.clusterId(DirectoryIdentity.read(directory(id)))
+                        .equals(clusterId);
+            } catch (IOException lost) {
+                // Another node may still have its disk.
+            }
+        }
+        return false;
+    }
+
     /** The nodes that "cluster add" has begun and not finished. */
     List<Integer> joining() {
         return idsWith("\\.joining");

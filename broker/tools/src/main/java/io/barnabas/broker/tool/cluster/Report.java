@@ -27,7 +27,7 @@ record Report(PrintStream out, boolean isJson) {
     /** Ends a plan that is not carried out. */
     void askForYes() {
         if (!isJson) {
-            out.println("Nothing was changed. Add --yes to do this.");
+            out.println("Nothing was changed. Add --yes to do it.");
         }
     }
 
@@ -37,7 +37,7 @@ record Report(PrintStream out, boolean isJson) {
 
     /** Tells of something that the user should know or do. */
     void note(String sentence) {
-        tell("note", sentence, Map.of());
+        tell("notice", sentence, Map.of());
     }
 
     void tell(String event, String sentence, Map<String, ?> facts) {

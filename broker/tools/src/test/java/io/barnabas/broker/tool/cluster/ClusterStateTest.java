@@ -152,10 +152,10 @@ class ClusterStateTest {
     void aBrokerWithoutReplicasMayBeGoneForGood() {
         var nodes = List.of(node(1, Status.UP, 9), new Node(4, "host:4", Status.DOWN, null));
         var state = new ClusterState(nodes, 1, List.of(1), List.of(), List.of());
-        var command = "\"kafka-cluster.sh unregister --bootstrap-server host:1 --id 4\"";
+        var command = "\"barnabas cluster remove 4 --bootstrap-server host:1\"";
         assertTrue(state.lines().contains("If node 4 is gone for good, remove it with " + command + "."));
 
         var withVote = new ClusterState(nodes, 1, List.of(1, 4, 5), List.of(), List.of());
-        assertFalse(withVote.lines().toString().contains("unregister"), "the other controllers still need it");
+        assertFalse(withVote.lines().toString().contains("cluster remove"), "the other controllers still need it");
     }
 }
