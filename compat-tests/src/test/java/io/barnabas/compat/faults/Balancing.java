@@ -137,7 +137,14 @@ final class Balancing {
     }
 
     private void startCommand() throws IOException {
+        // The command takes no options for its JVM, so it gets the names of the nodes in a mount namespace of its own.
         var builder = new ProcessBuilder(
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
+                "mount --bind \"$0\" /etc/hosts && exec \"$@\"",
+                HostsFile.ofClients().file().toString(),
                 Path.of(System.getProperty("barnabas.home"), "bin", "barnabas").toString(),
                 "cluster",
                 "balance",
@@ -146,7 +153,6 @@ final class Balancing {
                 nodes.entrance().bootstrapServers(),
                 "--command-config",
                 clientSettings.toString());
-        builder.environment().put("JDK_JAVA_OPTIONS", HostsFile.ofClients().jvmOption());
         command = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
