@@ -94,7 +94,9 @@ public final class Reassignments {
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
                 var error = ErrorCode.of(partition.errorCode());
-                if (error != ErrorCode.NO_REASSIGNMENT_IN_PROGRESS && error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+                if (error != ErrorCode.NONE
+                        && error != ErrorCode.NO_REASSIGNMENT_IN_PROGRESS
+                        && error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
                     Client.check(
                             error.code(),
                             topic.name() + "-" + partition.partitionIndex() + " cannot be " + verb + ": "
