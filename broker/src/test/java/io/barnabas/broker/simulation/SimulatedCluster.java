@@ -1,7 +1,10 @@
 package io.barnabas.broker.simulation;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -22,7 +25,8 @@ final class SimulatedCluster {
     private final EventQueue events;
     private final SimulatedNetwork network;
     private final SimulatedQuorum quorum;
-    private final List<SimulatedMachine> machines;
+    private final List<SimulatedMachine> machines = new ArrayList<>();
+    private final IntFunction<BrokerConfig> configs;
     private final Crashes crashes;
     private final CommittedRecords committed = new CommittedRecords();
     private final OldMetadata oldMetadata;
@@ -35,13 +39,22 @@ final class SimulatedCluster {
      * @param minInsyncReplicas {@code min.insync.replicas} of all topics
      */
     SimulatedCluster(EventQueue events, int size, boolean durable, int minInsyncReplicas) {
+        this(events, size, durable, minInsyncReplicas, nodeId -> Map.of());
+    }
+
+    /** Like the other constructor, with more settings for each node id. */
+    SimulatedCluster(
+            EventQueue events,
+            int size,
+            boolean durable,
+            int minInsyncReplicas,
+            IntFunction<Map<String, String>> settings) {
         this.events = events;
         this.network = new SimulatedNetwork(events);
         var nodeIds = IntStream.rangeClosed(1, size).boxed().toList();
         this.quorum = new SimulatedQuorum(network, nodeIds);
-        this.machines = nodeIds.stream()
-                .map(id -> new SimulatedMachine(network, quorum, config(id, nodeIds, durable, minInsyncReplicas)))
-                .toList();
+        this.configs = id -> config(id, nodeIds, durable, minInsyncReplicas, settings.apply(id));
+        nodeIds.forEach(id -> machines.add(new SimulatedMachine(network, quorum, configs.apply(id))));
         this.crashes = new Crashes(minInsyncReplicas);
         this.durable = durable;
         this.oldMetadata = new OldMetadata(events, quorum, machines, this::killAll);
@@ -51,16 +64,20 @@ final class SimulatedCluster {
         review();
     }
 
-    private static BrokerConfig config(int nodeId, List<Integer> nodeIds, boolean durable, int minInsyncReplicas) {
+    private static BrokerConfig config(
+            int nodeId, List<Integer> nodeIds, boolean durable, int minInsyncReplicas, Map<String, String> settings) {
+        boolean votes = nodeIds.contains(nodeId);
         var properties = new HashMap<String, String>();
-        properties.put("process.roles", "broker,controller");
+        properties.put("process.roles", votes ? "broker,controller" : "broker");
         properties.put("node.id", Integer.toString(nodeId));
         properties.put(
                 "controller.quorum.voters",
                 nodeIds.stream().map(id -> id + "@broker" + id + ":9093").collect(Collectors.joining(",")));
         properties.put("controller.listener.names", "CONTROLLER");
         properties.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
-        properties.put("listeners", "PLAINTEXT://broker" + nodeId + ":9092,CONTROLLER://broker" + nodeId + ":9093");
+        properties.put(
+                "listeners",
+                "PLAINTEXT://broker" + nodeId + ":9092" + (votes ? ",CONTROLLER://broker" + nodeId + ":9093" : ""));
         properties.put("admin.listeners", "");
         properties.put("log.dirs", SimulatedNode.LOG_DIR.toString());
         properties.put("offsets.topic.replication.factor", Integer.toString(nodeIds.size()));
@@ -93,7 +110,15 @@ final class SimulatedCluster {
             properties.put("replica.fetch.backoff.ms", "200");
             properties.put("num.replica.fetchers", Integer.toString(1 + nodeId % 3));
         }
+        properties.putAll(settings);
         return BrokerConfig.of(properties);
+    }
+
+    /** Starts a new node that is only a broker. */
+    void join() {
+        var machine = new SimulatedMachine(network, quorum, configs.apply(machines.size() + 1));
+        machines.add(machine);
+        machine.start();
     }
 
     EventQueue events() {

@@ -49,6 +49,12 @@ final class SimulatedMachine {
         return node.process().isAlive();
     }
 
+    /** Sets what the disk reports about its space. The next process does not inherit this. */
+    void diskSpace(long usableBytes, long totalBytes) {
+        disk.usableBytes(usableBytes);
+        disk.totalBytes(totalBytes);
+    }
+
     /** From now on, some starts of the node first copy its disk. Precondition: the node is not running. */
     void keepBackups() {
         backup = new Backup(disk.crash(events.random()), directoryId);

@@ -8,13 +8,19 @@ import io.barnabas.protocol.message.CreateTopicsResponse;
 final class TopicCreator extends SimulatedClient {
     private final String topic;
     private final int partitions;
+    private final int replicas;
     private final Runnable whenCreated;
     private boolean done;
 
     TopicCreator(SimulatedCluster cluster, String topic, int partitions, Runnable whenCreated) {
+        this(cluster, topic, partitions, cluster.size(), whenCreated);
+    }
+
+    TopicCreator(SimulatedCluster cluster, String topic, int partitions, int replicas, Runnable whenCreated) {
         super(cluster, "create " + topic);
         this.topic = topic;
         this.partitions = partitions;
+        this.replicas = replicas;
         this.whenCreated = whenCreated;
     }
 
@@ -30,7 +36,7 @@ final class TopicCreator extends SimulatedClient {
                 .add(new CreateTopicsRequest.CreatableTopic()
                         .name(topic)
                         .numPartitions(partitions)
-                        .replicationFactor((short) cluster.size()));
+                        .replicationFactor((short) replicas));
         this.<CreateTopicsResponse>call(request, 7, response -> {
             var error = ErrorCode.of(response.topics().get(0).errorCode());
             log(error.toString());
