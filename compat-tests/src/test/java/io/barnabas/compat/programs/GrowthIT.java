@@ -37,7 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A cluster grows from one node to three and then to five, with the commands of docs/cluster.md. Meanwhile, a producer
+ * A cluster grows from one node to three and then to five, with the tools of Apache Kafka. Meanwhile, a producer
  * writes and must see no error.
  */
 @Tag("long")

@@ -17,14 +17,14 @@ import io.barnabas.compat.programs.Outcome;
  * @param distribution the unpacked distribution
  * @param junitClasses the classes of {@code broker/junit}; the folder does not exist if the version has none
  */
-record Build(Path distribution, Path junitClasses) {
+public record Build(Path distribution, Path junitClasses) {
     /** The root of this source tree. */
-    static final Path SOURCES = Path.of("..").toAbsolutePath().normalize();
+    public static final Path SOURCES = Path.of("..").toAbsolutePath().normalize();
 
     private static final int PATIENCE_MINUTES = 20;
 
     /** Finds what Maven has built in a source tree. */
-    static Build in(Path sources) throws IOException {
+    public static Build in(Path sources) throws IOException {
         var target = sources.resolve("broker/target");
         if (Files.isDirectory(target)) {
             try (var found = Files.find(target, 3, (path, attributes) -> path.endsWith("libs"))) {

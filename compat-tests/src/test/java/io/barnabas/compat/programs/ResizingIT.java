@@ -1,0 +1,291 @@
+package io.barnabas.compat.programs;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.barnabas.compat.faults.Traffic;
+import io.barnabas.compat.releases.Build;
+import io.barnabas.storage.testing.FreePorts;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * A local cluster goes from one node to three, to five and back to three, by the commands of docs/cluster.md. Commands,
+ * a broker and the active controller are killed while replicas move. Idempotent and transactional producers write all
+ * the time: they get no error, and nothing is lost or doubled.
+ */
+@Tag("long")
+class ResizingIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final String BALLAST = "ballast";
+    private static final int BALLAST_PARTITIONS = 12;
+    private static final int BALLAST_RECORDS = 20 * BALLAST_PARTITIONS;
+    private static final int RECORD_BYTES = 100_000;
+    /** So low that the moves of the ballast last until the test has killed something. */
+    private static final String SLOWLY = " --rate 1M";
+    /** What an operator had set on node 1 before. The commands must bring it back. */
+    private static final ConfigEntry OWN_THROTTLE = new ConfigEntry("leader.replication.throttled.rate", "987654321");
+
+    /** Has the logs of the nodes, and the output of each command. */
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    private final List<ChildProcess> commands = new ArrayList<>();
+    private Admin admin;
+    private Traffic traffic;
+
+    @AfterEach
+    void stop() throws Exception {
+        if (traffic != null) {
+            traffic.close();
+        }
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+        }
+        commands.forEach(ChildProcess::close);
+        var unused = begin("cluster stop").await(PATIENCE);
+    }
+
+    @Test
+    @Timeout(1_200)
+    void oneNodeBecomesThreeAndFiveAndThreeAgain() throws Exception {
+        InThisJvm.quiet();
+        startOneNode();
+        growToThree();
+        growToFive();
+        shrinkToThree();
+
+        assertEquals(List.of(), traffic.finish());
+        assertEquals(List.of(), traffic.notes(), "errors that the clients did not retry by themselves");
+        assertEquals(
+                BALLAST_RECORDS,
+                run("consume " + BALLAST + " --server " + address(1)).lines().count());
+    }
+
+    private void startOneNode() throws Exception {
+        int port = FreePorts.take(1).get(0);
+        run("cluster start --nodes 1 --port " + port);
+        var server = "127.0.0.1:" + port;
+        admin = Admin.create(Map.of("bootstrap.servers", server, "reconnect.backoff.max.ms", 500));
+        writeBallast(server);
+        var throttle = List.of(new AlterConfigOp(OWN_THROTTLE, AlterConfigOp.OpType.SET));
+        admin.incrementalAlterConfigs(Map.of(broker("1"), throttle)).all().get();
+        traffic = new Traffic(admin, server, 1);
+        traffic.awaitProgress("on one node");
+    }
+
+    private void writeBallast(String server) throws Exception {
+        admin.createTopics(List.of(new NewTopic(BALLAST, BALLAST_PARTITIONS, (short) 1)))
+                .all()
+                .get();
+        var serializer = new ByteArraySerializer();
+        var value = "x".repeat(RECORD_BYTES).getBytes(StandardCharsets.UTF_8);
+        try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", server), serializer, serializer)) {
+            for (int i = 0; i < BALLAST_RECORDS; i++) {
+                producer.send(new ProducerRecord<>(BALLAST, i % BALLAST_PARTITIONS, null, value))
+                        .get();
+            }
+        }
+    }
+
+    private void growToThree() throws Exception {
+        run("cluster add --yes");
+        run("cluster add --yes");
+        var replicate = "topic replicate --all --replicas 3 --yes --server " + address(1);
+        beginToMove(replicate + SLOWLY).close();
+        run(replicate);
+        run("config set broker default min.insync.replicas=2 --server " + address(1));
+        run("cluster balance --yes");
+        assertAtRest(3);
+    }
+
+    private void growToFive() throws Exception {
+        run("cluster add --yes");
+        run("cluster add --yes");
+        var balance = beginToMove("cluster balance --yes" + SLOWLY);
+        killAndStart(activeController() == 4 ? 5 : 4);
+        killAndStart(activeController());
+        succeed(balance);
+        assertAtRest(5);
+        run("cluster upgrade --yes");
+    }
+
+    private void shrinkToThree() throws Exception {
+        var remove = beginToMove("cluster remove 5 --yes" + SLOWLY);
+        int controller = activeController();
+        run("cluster kill " + controller);
+        remove.close();
+        traffic.awaitProgress("without the command and the controller");
+        run("cluster start " + controller);
+        run("cluster remove 5 --yes");
+
+        // The last one is removed as after the loss of its machine.
+        run("cluster kill 4");
+        traffic.awaitProgress("without node 4");
+        run("cluster remove 4 --yes");
+        run("cluster balance --yes");
+        assertAtRest(3);
+    }
+
+    private void killAndStart(int node) throws Exception {
+        run("cluster kill " + node);
+        traffic.awaitProgress("without node " + node);
+        run("cluster start " + node);
+    }
+
+    /** Starts a command, and returns when Kafka's client sees that it copies the ballast under a throttle. */
+    private ChildProcess beginToMove(String line) throws Exception {
+        var command = begin(line);
+        await("the moves of " + line, () -> {
+            if (!command.isAlive()) {
+                throw new AssertionError(line + " has ended before any move was seen: " + command.await(PATIENCE));
+            }
+            return admin.listPartitionReassignments().reassignments().get().entrySet().stream()
+                            .anyMatch(move -> move.getKey().topic().equals(BALLAST)
+                                    && !move.getValue().addingReplicas().isEmpty())
+                    && throttles().keySet().stream().anyMatch(key -> key.startsWith(BALLAST));
+        });
+        return command;
+    }
+
+    /** Nodes 1 to {@code size} are all that is left. They share the replicas evenly, and no command has left a trace. */
+    private void assertAtRest(int size) throws Exception {
+        var ids = IntStream.rangeClosed(1, size).boxed().collect(Collectors.toSet());
+        traffic.awaitProgress("on " + size + " nodes");
+        assertEquals(Map.of(), admin.listPartitionReassignments().reassignments().get());
+        await("three replicas of each partition are in sync", () -> partitions().stream()
+                .allMatch(each -> each.replicas().size() == 3 && each.isr().size() == 3));
+        var counts = partitions().stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .collect(Collectors.groupingBy(Node::id, Collectors.counting()));
+        assertEquals(ids, counts.keySet());
+        assertTrue(Collections.max(counts.values()) - Collections.min(counts.values()) <= 1, counts::toString);
+        assertEquals(ids, brokers());
+        var voters = quorum().voters().stream().map(QuorumInfo.ReplicaState::replicaId).toList();
+        assertTrue(voters.size() >= 3 && ids.containsAll(voters), voters::toString);
+        assertEquals(Map.of("1 " + OWN_THROTTLE.name(), OWN_THROTTLE.value()), throttles());
+        run("cluster status --wait");
+    }
+
+    /** The values that a move may set, by the name of the topic or broker and the key. */
+    private Map<String, String> throttles() throws Exception {
+        var resources = new ArrayList<>(List.of(broker("")));
+        brokers().forEach(id -> resources.add(broker(id.toString())));
+        topics().forEach(topic -> resources.add(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+        var found = new TreeMap<String, String>();
+        admin.describeConfigs(resources).all().get().forEach((resource, config) -> config.entries().stream()
+                .filter(entry -> entry.source().name().startsWith("DYNAMIC"))
+                .filter(entry -> entry.name().matches(".*throttled.*|cordoned.*|balance\\..*"))
+                .forEach(entry -> found.put(resource.name() + " " + entry.name(), entry.value())));
+        return found;
+    }
+
+    private static ConfigResource broker(String id) {
+        return new ConfigResource(ConfigResource.Type.BROKER, id);
+    }
+
+    private Set<Integer> brokers() throws Exception {
+        return admin.describeCluster().nodes().get().stream()
+                .map(Node::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private String address(int id) throws Exception {
+        return admin.describeCluster().nodes().get().stream()
+                .filter(node -> node.id() == id)
+                .map(node -> node.host() + ":" + node.port())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Set<String> topics() throws Exception {
+        return admin.listTopics(new ListTopicsOptions().listInternal(true))
+                .names()
+                .get();
+    }
+
+    private List<TopicPartitionInfo> partitions() throws Exception {
+        return admin.describeTopics(topics()).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .toList();
+    }
+
+    private QuorumInfo quorum() throws Exception {
+        return admin.describeMetadataQuorum().quorumInfo().get();
+    }
+
+    private int activeController() throws Exception {
+        return quorum().leaderId();
+    }
+
+    private static void await(String what, Callable<Boolean> condition) throws InterruptedException {
+        Waiting.until(what, PATIENCE, () -> {
+            try {
+                return condition.call();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    return false;
+                }
+                throw e;
+            }
+        });
+    }
+
+    /** Starts {@code bin/barnabas} of the distribution. Closing the result kills it. */
+    private ChildProcess begin(String line) throws IOException {
+        var words = new ArrayList<>(List.of(
+                "env",
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
+                Build.in(Build.SOURCES).distribution().resolve("bin/barnabas").toString()));
+        words.addAll(List.of(line.split(" ", -1)));
+        var name = "command-" + (commands.size() + 1);
+        System.out.println(folder.resolve(name) + ": " + line);
+        var command = ChildProcess.start(folder, name, null, words);
+        commands.add(command);
+        return command;
+    }
+
+    private String run(String line) throws Exception {
+        return succeed(begin(line));
+    }
+
+    private static String succeed(ChildProcess command) throws Exception {
+        var outcome = command.await(PATIENCE);
+        assertEquals(0, outcome.status(), () -> command.out() + ": " + outcome);
+        return outcome.out();
+    }
+}
