@@ -30,6 +30,7 @@ final class Balancing {
     private final Nodes nodes;
     private final Path clientSettings;
     private final Path log;
+    private final LoggedErrors crashes;
     /** Null in a round of the automatic balance. */
     private Process command;
 
@@ -38,7 +39,8 @@ final class Balancing {
     /** Appends what the command prints to {@code log}. */
     Balancing(Nodes nodes, Path scratch, Path log) throws IOException {
         this.nodes = nodes;
-        this.log = log;
+        this.log = Files.createFile(log);
+        crashes = new LoggedErrors(log);
         clientSettings = scratch.resolve("operator.properties");
         var settings = new Properties();
         settings.putAll(nodes.entrance().security().ofClient(Security.User.OPERATOR));
@@ -162,6 +164,11 @@ final class Balancing {
         if (!command.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
             command.destroyForcibly();
             throw new IOException("cluster balance does not end on a healthy cluster; see " + log);
+        }
+        // A fault may make the command give up, but only with a sentence.
+        var found = crashes.next(Optional.empty());
+        if (!found.isEmpty()) {
+            throw new IOException("cluster balance has crashed with " + found.get(0) + "; see " + log);
         }
         return command.exitValue();
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the log of a node as it grows, and finds the errors that no fault explains. */
+/** Reads the output of a node or a command as it grows, and finds the errors that no fault explains. */
 final class LoggedErrors {
     private static final Pattern ERROR =
             Pattern.compile("^\\[[^\\]]+\\] (ERROR|FATAL) |^Exception in thread|OutOfMemoryError");
