@@ -82,7 +82,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} registered brokers are not running"
-          description: "Start them, or remove them from the cluster with `kafka-cluster.sh unregister`."
+          description: "Start them, or remove them from the cluster with `barnabas cluster remove`."
 
       - alert: HangingTransaction
         expr: kafka_server_replicamanager_partitionswithlatetransactionscount > 0

@@ -1,0 +1,152 @@
+package io.barnabas.broker.tool;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.controlplane.quorum.InitialFeatures;
+import io.barnabas.broker.controlplane.quorum.MetadataVoter;
+import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.broker.format.Release;
+import io.barnabas.broker.testing.TestCluster;
+import io.barnabas.broker.tool.command.Commands;
+import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.terminal.Streams;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The commands for nodes of a cluster that is known only by its addresses. Its voters are fixed. */
+@Tag("slow")
+class RemoteNodesIT {
+    @TempDir
+    static Path home;
+
+    private static TestCluster cluster;
+    private static String server;
+
+    @BeforeAll
+    static void start() throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            InitialFeatures.write(
+                    BrokerConfig.load(file("old", id, "node-" + id, "controller.quorum.voters=" + id + "@a:1"), Map.of()),
+                    Release.named("4.3").orElseThrow().levels());
+        }
+        cluster = TestCluster.start(home, Map.of());
+        server = cluster.bootstrapServers();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static Path file(String name, int id, String data, String quorum) throws Exception {
+        return Files.writeString(
+                home.resolve(name),
+                String.join(
+                        "\n",
+                        "process.roles=broker,controller",
+                        "node.id=" + id,
+                        "listeners=PLAINTEXT://127.0.0.1:1,CONTROLLER://127.0.0.1:2",
+                        "controller.listener.names=CONTROLLER",
+                        "log.dirs=" + home.resolve(data),
+                        quorum));
+    }
+
+    private static String run(int code, String line) {
+        var bytes = new ByteArrayOutputStream();
+        var out = new PrintStream(bytes, true, UTF_8);
+        var named = line.contains("--server") || line.contains("--join") ? line : line + " --server " + server;
+        var words = List.of(named.split(" ", -1));
+        int actual =
+                switch (words.get(0)) {
+                    case "cluster" -> Launcher.run(words, new Invocation(home, home, Map.of(), out, out, false));
+                    case "format" -> StorageTool.run(words, out, out);
+                    default -> Commands.run(words, new Streams(InputStream.nullInputStream(), out, out, false));
+                };
+        var text = bytes.toString(UTF_8);
+        assertEquals(code, actual, text);
+        return text;
+    }
+
+    private static void says(int code, String line, String expected) {
+        var text = run(code, line);
+        assertTrue(text.contains(expected), text);
+    }
+
+    @Test
+    void aNodeIsFormattedToJoinAndNeverToFound() throws Exception {
+        var others = "controller.quorum.bootstrap.servers=127.0.0.1:3";
+        var join = "format --join " + server + " -c ";
+        says(1, join + file("taken", 2, "new", others) + " --yes", "Node 2 is running");
+        says(1, join + file("alone", 7, "new", "controller.quorum.bootstrap.servers=127.0.0.1:2"), "would found");
+        says(1, join + file("fixed", 7, "new", "controller.quorum.voters=7@127.0.0.1:2"), "cluster has 1, 2, 3");
+        var file = file("seven", 7, "new", others);
+        says(1, join + file + " --standalone", "is for a new cluster");
+        says(1, join + file + " --yes -t other", "not that of --cluster-id");
+        says(1, "format --join here:there -c " + file, "Write HOST:PORT");
+        says(0, join + file, "Nothing was changed.");
+        assertFalse(Files.exists(home.resolve("new")));
+
+        says(0, join + file + " --yes --json", "{\"event\":\"formatted\"");
+        var identity = DirectoryIdentity.read(home.resolve("new"));
+        assertEquals(DirectoryIdentity.read(home.resolve("node-1")).clusterId(), identity.clusterId());
+        assertEquals(Map.of(), MetadataVoter.voters(BrokerConfig.load(file, Map.of())));
+        run(0, join + file + " --yes");
+        assertEquals(identity, DirectoryIdentity.read(home.resolve("new")));
+
+        DirectoryIdentity.format(home.resolve("foreign"), "other", 7, identity.directoryId().orElseThrow());
+        says(1, join + file("eight", 7, "foreign", others) + " --yes", "Invalid cluster.id");
+    }
+
+    @Test
+    void mistakesAreExplained() {
+        says(1, "cluster remove", "remove needs the number of a node.");
+        says(1, "cluster remove 2 --yes", "controller.quorum.voters fixes the voters");
+        says(1, "cluster remove 2 --rate fast", "--rate needs");
+        says(0, "cluster remove 77 --yes", "The cluster has no node 77.");
+        says(1, "cluster add --yes", "barnabas format --join");
+        says(1, "cluster upgrade 4.4", "one word too many");
+    }
+
+    @Test
+    void aBrokerLeavesWhileItRunsAndWhenItIsDeadAndHoldsUpAnUpgradeMeanwhile() throws Exception {
+        var fourth = cluster.addBroker(4).bootstrapServers();
+        run(0, "topic create wide --partitions 4 --replicas 3");
+        says(0, "cluster remove 4", "Add --yes");
+        says(2, "cluster remove 4 --yes --server " + fourth, "Stop it now");
+        says(0, "config show broker 4", "cordoned.log.dirs");
+        cluster.stop(4);
+        says(1, "cluster upgrade --yes", "Node 4 does not answer.");
+        says(0, "cluster remove 4 --yes --json", "{\"event\":\"removed\"");
+
+        cluster.addBroker(4);
+        assertFalse(run(0, "config show broker 4").contains("cordoned.log.dirs"));
+        run(0, "topic create single --partitions 4 --replicas 1");
+        run(0, "topic create double --partitions 4 --replicas 2");
+        cluster.stop(4);
+        says(1, "cluster remove 4 --yes", "no running broker has all records of single-");
+        run(0, "topic delete single");
+        says(0, "cluster remove 4 --yes", "Node 4 is removed.");
+        assertFalse(run(0, "cluster status --wait").contains("throttle"));
+
+        says(0, "cluster upgrade", "raise metadata.version from 4.3-IV0 to 4.4");
+        says(0, "cluster upgrade --yes", "of this version now.");
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> says(0, "cluster upgrade", "of this version."));
+    }
+}
