@@ -1,7 +1,6 @@
 package io.barnabas.broker.tool.cluster;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -119,11 +118,6 @@ final class RemoveNode {
     /** A controller without a vote is in no list, and an interrupted command may have left its last steps. */
     private int removeTraces(Members members, boolean acts) throws IOException, InterruptedException {
         var sentence = "The cluster has no node " + id + ". Its nodes are " + Report.ids(members.ids()) + ".";
-        if (folder.isPresent()
-                && Files.notExists(folder.get().removedFile(id))
-                && !folder.get().joining().contains(id)) {
-            throw new Refusal(sentence);
-        }
         if (acts) {
             forget();
         }

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.Operation;
@@ -91,12 +92,26 @@ record SecureCluster(LocalCluster cluster) {
     /** Nodes read super.users only when they start. Until then, an ACL gives the new node its rights. */
     void admit(int id, Client client) throws IOException, InterruptedException {
         changeSuperUsers(users -> users.add(principal(id)));
+        writeServers();
         Membership.change(() -> new AclAdmin(client).create(List.of(rights(id))));
     }
 
     void dismiss(int id, Client client) throws IOException, InterruptedException {
         changeSuperUsers(users -> users.remove(principal(id)));
+        writeServers();
         Membership.change(() -> new AclAdmin(client).delete(List.of(rights(id))));
+    }
+
+    /** The nodes that the administrator's files named at first may all be removed. */
+    private void writeServers() throws IOException {
+        var servers = cluster.addresses("SASL_SSL").values().stream()
+                .map(HostPort::toString)
+                .collect(Collectors.joining(","));
+        for (var file : List.of(cluster.adminFile(), librdkafkaFile())) {
+            if (Files.exists(file)) {
+                new NodeFile(file).set("bootstrap.servers", servers).write(file);
+            }
+        }
     }
 
     private static String principal(int id) {

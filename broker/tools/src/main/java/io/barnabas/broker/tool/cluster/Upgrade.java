@@ -109,10 +109,11 @@ final class Upgrade {
                 obstacles.add("Node " + id + " does not answer. Start it, or remove it with \"barnabas cluster remove "
                         + id + "\".");
             } else if (isBroker) {
+                // The answer may leave out features whose range begins at 0. The controller checks those.
                 raises.stream()
                         .filter(raise -> answers.get(id).supportedFeatures().stream()
-                                .noneMatch(known ->
-                                        known.name().equals(raise.feature()) && known.maxVersion() >= raise.to()))
+                                .anyMatch(known ->
+                                        known.name().equals(raise.feature()) && known.maxVersion() < raise.to()))
                         .findFirst()
                         .ifPresent(raise -> obstacles.add("Node " + id + " does not support " + raise.feature() + " "
                                 + raise.name(raise.to()) + ". Restart it with the new version."));
