@@ -31,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The commands for nodes of a cluster that is known only by its addresses. Its voters are fixed. */
-@Tag("slow")
+@Tag("long")
 class RemoteNodesIT {
     @TempDir
     static Path home;
@@ -141,6 +141,8 @@ class RemoteNodesIT {
         run(0, "topic create double --partitions 4 --replicas 2");
         cluster.stop(4);
         says(1, "cluster remove 4 --yes", "no running broker has all records of single-");
+        var twin = file("twin", 4, "twin-data", "controller.quorum.bootstrap.servers=127.0.0.1:3");
+        says(1, "format --yes --join " + server + " -c " + twin, "no running broker has all records of single-");
         run(0, "topic delete single");
         says(0, "cluster remove 4 --yes", "Node 4 is removed.");
         assertFalse(run(0, "cluster status --wait").contains("throttle"));

@@ -104,7 +104,14 @@ final class ClusterCall implements AutoCloseable {
             target().local().ifPresent(cluster -> new NodeProcesses(cluster, invocation).needOneRunning());
             client = new Client(target().bootstrap(), "barnabas", Client.Limits.patient(0, RETRY_MS), security());
             client.onLongWait(invocation.err()::println);
-            client.metadata(List.of(), false);
+            var answering = client.metadata(List.of(), false).clusterId();
+            if (target().local()
+                    .flatMap(LocalCluster::clusterId)
+                    .filter(own -> !own.equals(answering))
+                    .isPresent()) {
+                throw new Refusal("A node of another cluster answers at a port of the cluster in " + folder().home()
+                        + ". Stop it, or give this cluster other ports.");
+            }
             client.waitForBrokers(RETRY_MS);
         }
         return client;

@@ -54,6 +54,7 @@ public final class Joining {
                             + " these are in use: " + Report.ids(members.ids()) + ".");
                 }
                 if (!isFormatted && members.ids().contains(config.nodeId())) {
+                    needOtherCopies(client, membership.read());
                     report.note("The cluster has a node " + config.nodeId() + " that is down. This one takes its place,"
                             + " and copies its replicas from the others.");
                 }
@@ -67,6 +68,22 @@ public final class Joining {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Refusal("The command was interrupted.");
+        }
+    }
+
+    /** An empty node with this id could become the leader, and lock out the node that has the records. */
+    private void needOtherCopies(Client client, Members members) {
+        ClusterQuestions.needAllTopics(client);
+        int id = config.nodeId();
+        for (var topic : client.metadata(null, false).topics()) {
+            for (var partition : topic.partitions()) {
+                if (partition.replicaNodes().contains(id)
+                        && partition.isrNodes().stream().noneMatch(other -> other != id && members.isUnfenced(other))) {
+                    throw new Refusal("Node " + id + " is down, and no running broker has all records of " + topic.name()
+                            + "-" + partition.partitionIndex() + ". Choose another node.id. If its disk is lost for good,"
+                            + " format with --cluster-id " + members.clusterId() + " --no-initial-controllers instead.");
+                }
+            }
         }
     }
 

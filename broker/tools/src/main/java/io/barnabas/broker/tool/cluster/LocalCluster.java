@@ -129,17 +129,16 @@ record LocalCluster(Path home) {
         return Files.exists(unfinishedMark()) ? List.of() : idsWith("\\.properties");
     }
 
-    /** Whether the nodes here belong to this cluster. */
-    boolean hasId(String clusterId) {
+    /** The id of the cluster; empty if no node has its usual directory. */
+    Optional<String> clusterId() {
         for (int id : nodes()) {
             try {
-                return DirectoryIdentity.clusterId(DirectoryIdentity.read(directory(id)))
-                        .equals(clusterId);
+                return DirectoryIdentity.read(directory(id)).clusterId();
             } catch (IOException lost) {
                 // Another node may still have its disk.
             }
         }
-        return false;
+        return Optional.empty();
     }
 
     /** The nodes that "cluster add" has begun and not finished. */

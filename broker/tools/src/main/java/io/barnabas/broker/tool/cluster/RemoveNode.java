@@ -49,7 +49,7 @@ final class RemoveNode {
         configs = new ConfigAdmin(call.client());
         // Also if the user has named it by an address, or "cluster start" would bring the node back.
         var clusterId = membership.read().clusterId();
-        folder = call.target().local().or(() -> Optional.of(call.folder()).filter(here -> here.hasId(clusterId)));
+        folder = call.target().local().or(() -> Optional.of(call.folder()).filter(here -> here.clusterId().equals(Optional.of(clusterId))));
         folder.ifPresent(cluster -> cluster.nodes().forEach(cluster::needOwnData));
         home = folder.filter(cluster -> cluster.nodes().contains(id));
     }
@@ -98,15 +98,20 @@ final class RemoveNode {
             }
             needNoReplicas();
         }
+        // It may have come back during the moves. Without its vote, a controller can no longer be seen.
+        boolean mustBeStopped = home.isEmpty() && membership.runs(id);
         takeVote();
         if (home.isPresent()) {
             new NodeProcesses(home.get(), call.invocation()).ensureStopped(id, report::step);
-        } else if (runs && !awaitStop(members)) {
+        } else if (mustBeStopped && !awaitStop(members)) {
             return STILL_RUNS;
         }
         // Somebody may have assigned it a replica before the cordon counted, or on a cluster without cordons.
         needNoReplicas();
         forget();
+        if (home.isPresent() && new SecureCluster(home.get()).hasAuthority()) {
+            report.note("Running nodes may accept its certificate as that of a super user until they are restarted.");
+        }
         report.tell(
                 "removed",
                 "Node " + id + " is removed. Its data was not deleted"
