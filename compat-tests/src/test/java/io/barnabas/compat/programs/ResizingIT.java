@@ -50,12 +50,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 class ResizingIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+    /** The exit status after SIGKILL. */
+    private static final int KILLED = 137;
+
     private static final String BALLAST = "ballast";
     private static final int BALLAST_PARTITIONS = 12;
     private static final int BALLAST_RECORDS = 20 * BALLAST_PARTITIONS;
     private static final int RECORD_BYTES = 100_000;
     /** So low that the moves of the ballast last until the test has killed something. */
-    private static final String SLOWLY = " --rate 1M";
+    private static final String SLOWLY = " --rate 500K";
     /** What an operator had set on node 1 before. The commands must bring it back. */
     private static final ConfigEntry OWN_THROTTLE = new ConfigEntry("leader.replication.throttled.rate", "987654321");
 
@@ -125,7 +128,7 @@ class ResizingIT {
         run("cluster add --yes");
         run("cluster add --yes");
         var replicate = "topic replicate --all --replicas 3 --yes --server " + address(1);
-        beginToMove(replicate + SLOWLY).close();
+        kill(beginToMove(replicate + SLOWLY));
         run(replicate);
         run("config set broker default min.insync.replicas=2 --server " + address(1));
         run("cluster balance --yes");
@@ -137,6 +140,7 @@ class ResizingIT {
         run("cluster add --yes");
         var balance = beginToMove("cluster balance --yes" + SLOWLY);
         killAndStart(activeController() == 4 ? 5 : 4);
+        assertTrue(balance.isAlive(), "the command still runs");
         killAndStart(activeController());
         succeed(balance);
         assertAtRest(5);
@@ -144,12 +148,8 @@ class ResizingIT {
     }
 
     private void shrinkToThree() throws Exception {
-        var remove = beginToMove("cluster remove 5 --yes" + SLOWLY);
-        int controller = activeController();
-        run("cluster kill " + controller);
-        remove.close();
-        traffic.awaitProgress("without the command and the controller");
-        run("cluster start " + controller);
+        kill(beginToMove("cluster remove 5 --yes" + SLOWLY));
+        killAndStart(activeController());
         run("cluster remove 5 --yes");
 
         // The last one is removed as after the loss of its machine.
@@ -158,6 +158,12 @@ class ResizingIT {
         run("cluster remove 4 --yes");
         run("cluster balance --yes");
         assertAtRest(3);
+    }
+
+    private static void kill(ChildProcess command) throws Exception {
+        command.close();
+        var outcome = command.await(PATIENCE);
+        assertEquals(KILLED, outcome.status(), outcome::toString);
     }
 
     private void killAndStart(int node) throws Exception {
