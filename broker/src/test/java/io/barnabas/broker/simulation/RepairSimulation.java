@@ -112,7 +112,7 @@ class RepairSimulation {
             settings.put("num.replica.fetchers", "1");
             settings.put("replica.fetch.wait.max.ms", "2000");
             settings.put("broker.heartbeat.interval.ms", "1000");
-            this.cluster = new SimulatedCluster(events, VOTERS, false, 2, id -> settings);
+            this.cluster = new SimulatedCluster(events, VOTERS, false, 2, settings);
             this.fates = new BrokerFates(cluster);
             this.moves = new MoveHistory(cluster, maxMoves, maxDown);
         }

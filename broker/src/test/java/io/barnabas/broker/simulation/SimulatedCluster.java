@@ -39,21 +39,21 @@ final class SimulatedCluster {
      * @param minInsyncReplicas {@code min.insync.replicas} of all topics
      */
     SimulatedCluster(EventQueue events, int size, boolean durable, int minInsyncReplicas) {
-        this(events, size, durable, minInsyncReplicas, nodeId -> Map.of());
+        this(events, size, durable, minInsyncReplicas, Map.of());
     }
 
-    /** Like the other constructor, with more settings for each node id. */
+    /** Like the other constructor, with more settings for all nodes. */
     SimulatedCluster(
             EventQueue events,
             int size,
             boolean durable,
             int minInsyncReplicas,
-            IntFunction<Map<String, String>> settings) {
+            Map<String, String> settings) {
         this.events = events;
         this.network = new SimulatedNetwork(events);
         var nodeIds = IntStream.rangeClosed(1, size).boxed().toList();
         this.quorum = new SimulatedQuorum(network, nodeIds);
-        this.configs = id -> config(id, nodeIds, durable, minInsyncReplicas, settings.apply(id));
+        this.configs = id -> config(id, nodeIds, durable, minInsyncReplicas, settings);
         nodeIds.forEach(id -> machines.add(new SimulatedMachine(network, quorum, configs.apply(id))));
         this.crashes = new Crashes(minInsyncReplicas);
         this.durable = durable;
