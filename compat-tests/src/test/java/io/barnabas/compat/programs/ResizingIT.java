@@ -53,6 +53,7 @@ class ResizingIT {
     /** The exit status after SIGKILL. */
     private static final int KILLED = 137;
 
+    private static final int PORTS_OF_A_NODE = 3;
     private static final String BALLAST = "ballast";
     private static final int BALLAST_PARTITIONS = 12;
     private static final int BALLAST_RECORDS = 20 * BALLAST_PARTITIONS;
@@ -66,6 +67,7 @@ class ResizingIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
+    private final List<Integer> ports = FreePorts.take(5 * PORTS_OF_A_NODE);
     private final List<ChildProcess> commands = new ArrayList<>();
     private Admin admin;
     private Traffic traffic;
@@ -85,7 +87,6 @@ class ResizingIT {
     @Test
     @Timeout(1_200)
     void oneNodeBecomesThreeAndFiveAndThreeAgain() throws Exception {
-        InThisJvm.quiet();
         startOneNode();
         growToThree();
         growToFive();
@@ -99,9 +100,9 @@ class ResizingIT {
     }
 
     private void startOneNode() throws Exception {
-        int port = FreePorts.take(1).get(0);
-        run("cluster start --nodes 1 --port " + port);
-        var server = "127.0.0.1:" + port;
+        run("cluster start --nodes 1 --port " + port(1));
+        // A client that falls back on its bootstrap servers must find one while node 1 is down.
+        var server = address(1) + "," + address(2) + "," + address(3);
         admin = Admin.create(Map.of("bootstrap.servers", server, "reconnect.backoff.max.ms", 500));
         writeBallast(server);
         var throttle = List.of(new AlterConfigOp(OWN_THROTTLE, AlterConfigOp.OpType.SET));
@@ -125,8 +126,8 @@ class ResizingIT {
     }
 
     private void growToThree() throws Exception {
-        run("cluster add --yes");
-        run("cluster add --yes");
+        run("cluster add --yes --port " + port(2));
+        run("cluster add --yes --port " + port(3));
         var replicate = "topic replicate --all --replicas 3 --yes --server " + address(1);
         kill(beginToMove(replicate + SLOWLY));
         run(replicate);
@@ -136,8 +137,8 @@ class ResizingIT {
     }
 
     private void growToFive() throws Exception {
-        run("cluster add --yes");
-        run("cluster add --yes");
+        run("cluster add --yes --port " + port(4));
+        run("cluster add --yes --port " + port(5));
         var balance = beginToMove("cluster balance --yes" + SLOWLY);
         killAndStart(activeController() == 4 ? 5 : 4);
         assertTrue(balance.isAlive(), "the command still runs");
@@ -229,12 +230,12 @@ class ResizingIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private String address(int id) throws Exception {
-        return admin.describeCluster().nodes().get().stream()
-                .filter(node -> node.id() == id)
-                .map(node -> node.host() + ":" + node.port())
-                .findFirst()
-                .orElseThrow();
+    private int port(int id) {
+        return ports.get(PORTS_OF_A_NODE * (id - 1));
+    }
+
+    private String address(int id) {
+        return "127.0.0.1:" + port(id);
     }
 
     private Set<String> topics() throws Exception {
