@@ -23,7 +23,7 @@ record Chart(List<JsonNode> objects) {
                 Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
                         .anyMatch(folder -> Files.isExecutable(Path.of(folder, "helm"))),
                 "helm is not installed");
-        var words = new ArrayList<>(List.of("helm"));
+        var words = new ArrayList<>(List.of("env", "KUBECACHEDIR=target/kube-cache", "helm"));
         words.addAll(command);
         words.addAll(List.of(options));
         return Ended.run(words);

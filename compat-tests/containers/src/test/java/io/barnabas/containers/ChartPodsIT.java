@@ -46,7 +46,7 @@ class ChartPodsIT {
     private String client;
 
     @Test
-    void aSecuredClusterGrowsAndIsReplacedWhileNothingIsLost() throws Throwable {
+    void aSecuredClusterGrowsIsReplacedAndShrinksWhileNothingIsLost() throws Throwable {
         createCertificate();
         with(chart(SECURED), () -> {
             pods.startAll();
@@ -66,9 +66,11 @@ class ChartPodsIT {
                     pods.awaitReady(pod);
                 }
                 replaceWithoutVolume(0);
-                pods.kill(0, 1, 2, 3);
-                pods.startAll();
+                removeLastPod();
             });
+            // Without the producer, which gives up if a busy machine needs 30 s for this.
+            pods.kill(0, 1, 2);
+            pods.startAll();
             var read = Ended.run(asClient("consume", "orders")).output().lines();
             assertIterableEquals(
                     IntStream.range(0, written).mapToObj(ChartPodsIT::line).toList(),
@@ -93,6 +95,17 @@ class ChartPodsIT {
         assertTrue(behind.code() != 0 && behind.text().startsWith("Replicas that are not in sync"), behind::toString);
         admin("config set broker " + pod + " follower.replication.throttled.rate=1000000000");
         pods.awaitReady(pod);
+    }
+
+    /** The steps of docs/kubernetes.md. */
+    private void removeLastPod() throws Exception {
+        var remove = "cluster remove 3 --bootstrap-server " + SERVICE + ":9092 --yes";
+        var emptied = pods.exec(0, ("barnabas " + remove).split(" ", -1));
+        assertEquals(2, emptied.code(), emptied::text);
+        pods.upgrade(chart(SECURED));
+        pods.delete(3);
+        admin(remove);
+        pods.deleteVolume(3);
     }
 
     @Test

@@ -101,6 +101,17 @@ class ChartValuesIT {
     }
 
     @Test
+    void anUpgradeKeepsTheControllersAndTheClusterId(@TempDir Path dir) throws Exception {
+        try (var kubernetes = new MockKubernetes(Chart.render().statefulSet(), dir)) {
+            kubernetes.upgrade("replicas=5").output();
+            var controllers = kubernetes.upgrade("controllers=1");
+            assertTrue(controllers.text().contains("controllers=3, which cannot change to 1"), controllers::text);
+            var id = kubernetes.upgrade("clusterId=5L6g3nShT-eMCtK--X86sw");
+            assertTrue(id.text().contains("installed with clusterId=" + clusterId()), id::text);
+        }
+    }
+
+    @Test
     void aReleaseNameThatNoServiceMayHaveIsRefused() throws Exception {
         for (var name : List.of("1st", "a.b", "a".repeat(44))) {
             var refusal = Chart.helm(List.of("template", name, Chart.FOLDER));
