@@ -31,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The commands for nodes of a cluster that is known only by its addresses. Its voters are fixed. */
-@Tag("long")
+@Tag("slow")
 class RemoteNodesIT {
     @TempDir
     static Path home;
