@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import io.barnabas.broker.balance.Status.State;
+import io.barnabas.broker.client.MoveNotes;
 import io.barnabas.metadata.controller.PlannedMove;
 import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -26,7 +27,6 @@ final class BalanceRules {
     /** A command rewrites its note every few seconds. One that stays the same for so long is abandoned. */
     static final long NOTE_MS = 60_000;
 
-    private static final String NOTE = "balance.note";
     /** Such moves copy nothing, but clients notice each new leader. */
     private static final int MAX_REORDERS = 100;
 
@@ -112,7 +112,7 @@ final class BalanceRules {
                 .filter(id -> disks.percent(id) > settings.diskPercent())
                 .forEach(id -> filledMs.put(id, nowMs));
         now = new Situation(image, settings, nowMs, brokers, filledMs.keySet(), presence, disks, reassignments);
-        var newNote = image.configs().of(ResourceType.BROKER, "").get(NOTE);
+        var newNote = image.configs().of(ResourceType.BROKER, "").get(MoveNotes.NOTE);
         if (!Objects.equals(note, newNote)) {
             note = newNote;
             noteMs = nowMs;

@@ -45,17 +45,18 @@ public final class WebPage implements HttpHandler {
     private static final String API = "/api/";
 
     private static final String LOGIN = API + "login";
-    private static final Map<String, Endpoint> ENDPOINTS = Map.of(
-            "cluster", Brokers::cluster,
-            "traffic", Brokers::traffic,
-            "topics", TopicList::all,
-            "topic", TopicList::one,
-            "records", Records::read,
-            "record", OneRecord::show,
-            "download", OneRecord::download,
-            "groups", Groups::all,
-            "group", Groups::one,
-            "configs", Configs::read);
+    private static final Map<String, Endpoint> ENDPOINTS = Map.ofEntries(
+            Map.entry("cluster", Brokers::cluster),
+            Map.entry("traffic", Brokers::traffic),
+            Map.entry("moves", Moves::all),
+            Map.entry("topics", TopicList::all),
+            Map.entry("topic", TopicList::one),
+            Map.entry("records", Records::read),
+            Map.entry("record", OneRecord::show),
+            Map.entry("download", OneRecord::download),
+            Map.entry("groups", Groups::all),
+            Map.entry("group", Groups::one),
+            Map.entry("configs", Configs::read));
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_REQUESTS), task -> {

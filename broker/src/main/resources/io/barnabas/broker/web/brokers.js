@@ -1,5 +1,6 @@
 import {badge, element, fill} from './elements.js';
 import {bytes, duration} from './format.js';
+import {moveList} from './moves.js';
 import {link} from './place.js';
 import {ask} from './server.js';
 import {settings} from './settings.js';
@@ -22,14 +23,16 @@ export function brokerList() {
       show: dir => dir.totalBytes > 0 ? [`${bytes(dir.freeBytes)} of ${bytes(dir.totalBytes)} `,
         element('meter', {min: 0, max: dir.totalBytes, value: dir.totalBytes - dir.freeBytes, high: 0.85 * dir.totalBytes, 'aria-label': 'used'})] : '–'},
   ], {label: 'Log directories', sort: 'Broker'});
+  const moves = moveList();
   return {
     title: 'Brokers',
-    element: element('div', {}, element('h1', {}, 'Brokers'), cards, element('h2', {}, 'Log directories'), dirs.element),
+    element: element('div', {}, element('h1', {}, 'Brokers'), cards, element('h2', {}, 'Log directories'), dirs.element, moves.element),
     everyMs: 5_000,
     async refresh() {
       const cluster = await ask('cluster');
       fill(cards, cluster.brokers.map(broker => card(broker, cluster)));
       dirs.update(cluster.brokers.flatMap(broker => broker.logDirs.map(dir => ({...dir, broker: broker.id}))));
+      await moves.refresh();
     },
   };
 }

@@ -63,6 +63,7 @@ class SecuredPageIT {
     private static final List<String> ROUTES = List.of(
             "/api/cluster",
             "/api/traffic",
+            "/api/moves",
             "/api/topics",
             "/api/groups",
             "/api/topic?name=NAME",

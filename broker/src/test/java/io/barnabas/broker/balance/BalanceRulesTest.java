@@ -1,0 +1,329 @@
+package io.barnabas.broker.balance;
+
+import java.util.List;
+import java.util.Random;
+
+import io.barnabas.broker.balance.Status.State;
+import io.barnabas.broker.client.MoveNotes;
+import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.balance.BalanceWorld.ABSENT_S;
+import static io.barnabas.broker.balance.BalanceWorld.MAX_MOVES;
+import static io.barnabas.broker.balance.BalanceWorld.PAUSE_S;
+import static io.barnabas.broker.balance.BalanceWorld.STABLE_S;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class BalanceRulesTest {
+    private static final int LONG_S = 2 * PAUSE_S;
+
+    private static BalanceWorld settled(int brokers, int partitions, int replicas) {
+        var world = new BalanceWorld(brokers, partitions, replicas);
+        world.pass(2 * STABLE_S);
+        assertEquals(State.IDLE, world.status().state());
+        assertNoMoves(world, 0);
+        return world;
+    }
+
+    private static void assertNoMoves(BalanceWorld world, int seconds) {
+        var before = List.copyOf(world.begun);
+        world.pass(seconds);
+        assertEquals(seconds == 0 ? List.of() : before, world.begun);
+    }
+
+    /** Returns a cluster in which the first moves to the new broker 4 are under way. */
+    private static BalanceWorld filling() {
+        var world = settled(3, 12, 2);
+        world.copies = false;
+        world.start(4);
+        world.pass(STABLE_S + 1);
+        assertEquals(MAX_MOVES, world.moving().size());
+        return world;
+    }
+
+    @Test
+    void aNewBrokerGetsItsShareOnceItIsStable() {
+        var world = settled(3, 12, 2);
+        world.start(4);
+        assertNoMoves(world, STABLE_S - 1);
+        world.pass(5 * STABLE_S);
+        for (int id = 1; id <= 4; id++) {
+            assertEquals(6, world.replicasOn(id));
+        }
+        assertNoMoves(world, LONG_S);
+        assertEquals(State.IDLE, world.status().state());
+    }
+
+    @Test
+    void fewMovesRunAtATime() {
+        var world = filling();
+        assertNoMoves(world, LONG_S);
+        assertEquals(State.MOVING, world.status().state());
+        assertTrue(world.status().waiting() > 0);
+    }
+
+    @Test
+    void aBrokerThatStaysAwayIsReplaced() {
+        var world = settled(4, 12, 3);
+        world.stop(4);
+        assertNoMoves(world, ABSENT_S - 1);
+        assertEquals(State.WAITING, world.status().state());
+        world.pass(10);
+        assertEquals(0, world.replicasOn(4));
+        assertEquals(9, world.begun.size());
+        world.begun.forEach(step -> assertTrue(step.reason().startsWith("Broker 4 has been away"), step.reason()));
+    }
+
+    @Test
+    void anUnregisteredBrokerIsReplacedToo() {
+        var world = settled(4, 12, 2);
+        world.unregister(4);
+        assertNoMoves(world, ABSENT_S - 1);
+        world.pass(10);
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void aRollingRestartMovesNothing() {
+        var world = settled(4, 12, 2);
+        for (int id = 1; id <= 4; id++) {
+            world.stop(id);
+            world.pass(ABSENT_S - 1);
+            world.start(id);
+            world.pass(1 + id * STABLE_S / 2);
+        }
+        world.pass(LONG_S);
+        assertNoMoves(world, 0);
+    }
+
+    @Test
+    void nothingHappensWhileManyBrokersAreAway() {
+        var world = settled(6, 12, 3);
+        world.stop(1);
+        world.stop(4);
+        assertNoMoves(world, LONG_S);
+        assertEquals(State.BLOCKED, world.status().state());
+        world.start(4);
+        world.pass(3 * STABLE_S);
+        assertEquals(0, world.replicasOn(1));
+    }
+
+    @Test
+    void anEmptiedBrokerDoesNotCountAsAway() {
+        var world = settled(5, 10, 2);
+        world.stop(5);
+        world.pass(2 * ABSENT_S);
+        world.stop(4);
+        world.pass(2 * ABSENT_S);
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void theOnlyCopyStaysOnItsBroker() {
+        var world = settled(3, 6, 1);
+        world.stop(3);
+        assertNoMoves(world, LONG_S);
+        assertEquals(State.BLOCKED, world.status().state());
+        assertTrue(world.status().sentence().contains("t-2"), world.status().sentence());
+    }
+
+    @Test
+    void aRepairWithoutATargetWaitsForANewBroker() {
+        var world = settled(3, 6, 3);
+        world.stop(3);
+        world.pass(2 * ABSENT_S);
+        assertEquals(State.BLOCKED, world.status().state());
+        world.start(4);
+        world.pass(STABLE_S + 10);
+        assertEquals(0, world.replicasOn(3));
+    }
+
+    @Test
+    void aBrokerThatFlapsGetsNothing() {
+        var world = settled(3, 12, 2);
+        for (int i = 0; i < 10; i++) {
+            world.start(4);
+            world.pass(STABLE_S - 1);
+            // The controller does not look at the cluster before it is back.
+            world.stop(4);
+        }
+        assertNoMoves(world, 0);
+    }
+
+    @Test
+    void aBrokerThatFlapsSlowlyIsNotFilledAgainAndAgain() {
+        var world = settled(4, 12, 2);
+        for (int i = 0; i < 8; i++) {
+            if (i == 3) {
+                world.begun.clear();
+            }
+            world.stop(4);
+            world.pass(2 * ABSENT_S);
+            world.start(4);
+            world.pass(5 * STABLE_S);
+        }
+        assertNoMoves(world, 0);
+        world.pass(LONG_S);
+        assertEquals(6, world.replicasOn(4));
+    }
+
+    @Test
+    void aCordonedBrokerGetsNothing() {
+        var world = settled(3, 12, 2);
+        world.start(4);
+        world.cordon(4);
+        world.stop(3);
+        world.pass(LONG_S);
+        assertEquals(0, world.replicasOn(3));
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void aFillingDiskIsRelievedAndStaysSo() {
+        var world = settled(4, 12, 2);
+        world.partitionBytes = 50_000;
+        world.otherBytes.put(1, 550_000L);
+        assertNoMoves(world, LONG_S);
+        world.otherBytes.put(1, 560_000L);
+        world.pass(5);
+        assertEquals(710_000, world.usedBytes(1));
+        assertEquals("A disk of broker 1 is 86 % full.", world.begun.get(0).reason());
+        world.pass(LONG_S);
+        assertEquals(3, world.replicasOn(1));
+        assertNoMoves(world, LONG_S);
+    }
+
+    @Test
+    void aDiskThatFillsAndEmptiesGetsNothingBack() {
+        var world = settled(4, 12, 2);
+        world.partitionBytes = 50_000;
+        for (int i = 0; i < 6; i++) {
+            world.otherBytes.put(1, 800_000L);
+            world.pass(PAUSE_S / 4);
+            world.otherBytes.put(1, 0L);
+            world.pass(PAUSE_S / 20);
+        }
+        assertFalse(world.begun.isEmpty());
+        world.begun.forEach(step -> assertFalse(step.move().move().added().contains(1)));
+    }
+
+    @Test
+    void sizesAloneMoveNothing() {
+        var world = settled(4, 12, 2);
+        var random = new Random(1);
+        for (int i = 0; i < 30; i++) {
+            world.sizes.put(random.nextInt(12), (long) random.nextInt(100_000));
+            assertNoMoves(world, STABLE_S);
+        }
+    }
+
+    @Test
+    void aMoveToABrokerThatDiesIsGivenUp() {
+        var world = filling();
+        world.stop(4);
+        world.pass(STABLE_S - 1);
+        assertEquals(List.of(), world.givenUp);
+        world.pass(2);
+        assertEquals(0, world.replicasOn(4));
+        assertEquals("Its target, broker 4, stays away.", world.givenUp.get(0).reason());
+    }
+
+    @Test
+    void aMoveToADiskThatFillsIsGivenUp() {
+        var world = filling();
+        world.otherBytes.put(4, 900_000L);
+        world.pass(1);
+        assertEquals(MAX_MOVES, world.givenUp.size());
+        world.pass(LONG_S);
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void aCancelledMoveIsNotBegunAgainAtOnce() {
+        var world = settled(4, 4, 2);
+        world.copies = false;
+        world.stop(4);
+        world.pass(ABSENT_S + 1);
+        int index = world.moving().get(0).partition();
+        world.cancel(index);
+        world.copies = true;
+        world.pass(PAUSE_S - 1);
+        assertTrue(world.partition(index).replicas().contains(4));
+        world.pass(2 * STABLE_S);
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void anOperatorsReassignmentIsWaitedForAndRespected() {
+        var world = settled(3, 12, 2);
+        world.copies = false;
+        world.start(4);
+        world.reassign(0, List.of(1, 3));
+        assertNoMoves(world, STABLE_S * 3);
+        world.copies = true;
+        world.pass(PAUSE_S / 2);
+        assertTrue(world.replicasOn(4) > 0);
+        assertEquals(List.of(1, 3), world.partition(0).replicas());
+    }
+
+    @Test
+    void aCommandDelaysARepairButNotForEver() {
+        var world = settled(4, 12, 2);
+        world.stop(4);
+        for (int second = 1; second < 2 * ABSENT_S; second++) {
+            world.set(MoveNotes.NOTE, "at " + second);
+            assertNoMoves(world, 1);
+        }
+        world.pass(10);
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void anAbandonedNoteIsIgnored() {
+        var world = settled(3, 12, 2);
+        world.set(MoveNotes.NOTE, "left behind");
+        world.start(4);
+        assertNoMoves(world, (int) (BalanceRules.NOTE_MS / 1_000));
+        world.pass(5 * STABLE_S);
+        assertEquals(6, world.replicasOn(4));
+    }
+
+    @Test
+    void aNewControllerBeginsItsTimesAnewAndCountsTheMovesThatItFinds() {
+        var world = settled(4, 12, 2);
+        world.copies = false;
+        world.stop(4);
+        world.pass(ABSENT_S - 1);
+        world.replaceController();
+        assertNoMoves(world, ABSENT_S);
+        world.pass(1);
+        assertEquals(MAX_MOVES, world.moving().size());
+        world.replaceController();
+        assertNoMoves(world, LONG_S);
+        world.copies = true;
+        world.pass(10);
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void aNewControllerGivesUpAMoveThatCannotEnd() {
+        var world = filling();
+        world.stop(4);
+        world.replaceController();
+        world.pass(ABSENT_S);
+        assertEquals(List.of(), world.givenUp);
+        world.pass(1);
+        assertEquals(List.of(), world.moving());
+    }
+
+    @Test
+    void brokersThatDoNotReportAreNamedAndStillUsed() {
+        var world = new BalanceWorld(4, 12, 2);
+        world.reports = false;
+        world.stop(4);
+        world.pass(2 * ABSENT_S);
+        assertEquals(List.of(1, 2, 3), world.silentBrokers());
+        assertEquals(0, world.replicasOn(4));
+    }
+}
