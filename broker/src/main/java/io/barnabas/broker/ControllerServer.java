@@ -139,6 +139,7 @@ final class ControllerServer implements ControlPlane {
         var balancing = parts.add(new DaemonThreads("auto-balance", 1));
         var balance =
                 parts.add(new AutoBalance(config, node.controller(), node::lead, balancing, timer, Clock.SYSTEM));
+        balance.registerMetrics(telemetry);
         node.metadata().listen(balance::apply);
         var handlers = ControllerHandlers.all(
                 config,
@@ -201,7 +202,6 @@ final class ControllerServer implements ControlPlane {
             lifecycle.start();
         }
         ControllerMetrics.register(telemetry, config.nodeId(), node.metadata()::image, node.quorum()::describe);
-        balance.registerMetrics(telemetry);
     }
 
     private Handler<?>[] ofQuorum(QuorumMember self, PeerRaftTransport transport, String clusterId, WheelTimer timer) {

@@ -19,6 +19,7 @@ import io.barnabas.metadata.MetadataNode.Lead;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.controller.PlannedMove;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.DiskUsageResponse;
@@ -60,6 +61,9 @@ public final class AutoBalance implements AutoCloseable {
 
     private long term;
     private boolean asking;
+    /** Whether steps may still be committed that no image shows yet. */
+    private boolean inDoubt;
+
     private Timer.Deadline next;
 
     /**
@@ -141,8 +145,8 @@ public final class AutoBalance implements AutoCloseable {
     }
 
     public void registerMetrics(Telemetry telemetry) {
-        telemetry.source(
-                () -> BalanceMetrics.of(isActive() ? controller.image() : null, status, journal.counts()));
+        journal.countIn(telemetry);
+        telemetry.source(() -> BalanceMetrics.of(isActive() ? controller.image() : null, status));
     }
 
     private void post(Runnable task) {
@@ -180,17 +184,26 @@ public final class AutoBalance implements AutoCloseable {
         for (var report = reports.pollFirstEntry(); report != null; report = reports.pollFirstEntry()) {
             rules.report(report.getValue());
         }
-        var decision = rules.decide(controller.image(), settings, nowMs());
+        var image = controller.image();
+        if (inDoubt) {
+            // The controller answers only when all earlier proposals are committed or lost.
+            ask(List.of(), image);
+            return;
+        }
+        var decision = rules.decide(image, settings, nowMs());
         decision.finished().forEach(journal::finished);
         decision.cancelled().forEach(journal::cancelledByOthers);
         electPreferred(decision.finished());
-        var steps = decision.steps();
-        if (steps.isEmpty()) {
+        if (decision.steps().isEmpty()) {
             publish();
-            return;
+        } else {
+            ask(decision.steps(), image);
         }
+    }
+
+    private void ask(List<Step> steps, MetadataImage plannedOn) {
         var asked = rules;
-        var answer = controller.move(steps.stream().map(Step::request).toList());
+        var answer = controller.move(steps.stream().map(Step::request).toList(), plannedOn.cluster());
         asking = true;
         var unused = answer.whenComplete((accepted, failure) -> post(() -> {
             asking = false;
@@ -204,6 +217,7 @@ public final class AutoBalance implements AutoCloseable {
 
     /** Takes the steps that the controller has accepted; null if that is not known. */
     private void answered(List<Step> steps, Set<PlannedMove> accepted) {
+        inDoubt = accepted == null;
         for (var step : steps) {
             if (accepted == null) {
                 rules.doubtful(step);
@@ -211,6 +225,8 @@ public final class AutoBalance implements AutoCloseable {
             } else if (accepted.contains(step.request())) {
                 rules.accepted(step);
                 journal.accepted(step);
+            } else {
+                rules.refused(step);
             }
         }
         publish();
@@ -241,6 +257,7 @@ public final class AutoBalance implements AutoCloseable {
 
     private void forget() {
         rules = null;
+        inDoubt = false;
         status = Status.OFF;
         journal.state(status, List.of());
     }

@@ -3,25 +3,39 @@ package io.barnabas.broker.balance;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 
+import io.barnabas.broker.telemetry.Telemetry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts what the automatic balance does. One thread writes; any may read the counts. */
+/** Logs and counts what the automatic balance does. One thread at a time logs. */
 final class BalanceJournal {
-    static final List<String> EVENTS = List.of("begun", "finished", "cancelled", "given_up");
+    private static final List<String> EVENTS = List.of("begun", "finished", "cancelled", "given_up");
 
     private static final Logger LOG = LoggerFactory.getLogger(BalanceJournal.class);
 
-    private final Map<Count, Long> counts = new ConcurrentHashMap<>();
+    private final Map<Count, LongAdder> counts = new ConcurrentHashMap<>();
     private String sentence = "";
     private List<Integer> silent = List.of();
 
     /** Names a counter. The event is one of {@link #EVENTS}. */
-    record Count(Cause cause, String event) {}
+    private record Count(Cause cause, String event) {}
 
-    Map<Count, Long> counts() {
-        return counts;
+    /** Counts from now on. */
+    void countIn(Telemetry telemetry) {
+        for (var cause : Cause.values()) {
+            for (var event : EVENTS) {
+                var counter = telemetry.counter(
+                        "barnabas_balance_events_total",
+                        "What has happened to automatic moves",
+                        "cause",
+                        cause.label(),
+                        "event",
+                        event);
+                counts.put(new Count(cause, event), counter);
+            }
+        }
     }
 
     void accepted(Step step) {
@@ -84,6 +98,7 @@ final class BalanceJournal {
     }
 
     private void count(OwnMove move, String event) {
-        counts.merge(new Count(move.cause(), event), 1L, Long::sum);
+        counts.computeIfAbsent(new Count(move.cause(), event), unexported -> new LongAdder())
+                .increment();
     }
 }

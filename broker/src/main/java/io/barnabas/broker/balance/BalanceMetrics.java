@@ -16,16 +16,12 @@ final class BalanceMetrics {
     private BalanceMetrics() {}
 
     /** Returns all families. The image is null on a controller that is not active. */
-    static List<Family> of(MetadataImage image, Status status, Map<BalanceJournal.Count, Long> counts) {
+    static List<Family> of(MetadataImage image, Status status) {
         var moves = Family.gauge("barnabas_balance_moves", "Reassignments under way", "cause");
-        var events = Family.untyped("barnabas_balance_moves_total", "Automatic moves", "cause", "event");
         var underWay = image == null ? Map.<String, Integer>of() : underWay(image, status);
         var causes = new ArrayList<>(List.of(OTHER));
         for (var cause : Cause.values()) {
             causes.add(cause.label());
-            for (var event : BalanceJournal.EVENTS) {
-                events.add(counts.getOrDefault(new BalanceJournal.Count(cause, event), 0L), cause.label(), event);
-            }
         }
         causes.forEach(cause -> moves.add(underWay.getOrDefault(cause, 0), cause));
         var states = Family.gauge("barnabas_balance_state", "1 for the state of the automatic balance", "state");
@@ -34,7 +30,7 @@ final class BalanceMetrics {
         }
         var waiting = Family.gauge("barnabas_balance_waiting_moves", "Automatic moves that are planned and not begun")
                 .add(status.waiting());
-        return List.of(moves, events, states, waiting);
+        return List.of(moves, states, waiting);
     }
 
     private static Map<String, Integer> underWay(MetadataImage image, Status status) {

@@ -2,7 +2,6 @@ package io.barnabas.broker.balance;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,12 +33,11 @@ final class BalanceRules {
 
     private final Presence presence = new Presence();
     private final Disks disks = new Disks();
+    private final SparedDisks sparedDisks = new SparedDisks();
     private final Reassignments reassignments = new Reassignments();
     private final Map<Cause, Round> rounds = new EnumMap<>(Cause.class);
     /** When a move with this cause was last seen under way. */
     private final Map<Cause, Long> movedMs = new EnumMap<>(Cause.class);
-    /** When the disk of a broker was last seen to be too full. */
-    private final Map<Integer, Long> filledMs = new HashMap<>();
 
     private long othersMs = LONG_AGO;
     private String note;
@@ -87,6 +85,13 @@ final class BalanceRules {
         }
     }
 
+    /** The controller has refused this step. It is tried again, after the others, if it still fits then. */
+    void refused(Step step) {
+        if (!step.request().cancels()) {
+            rounds.get(step.move().cause()).waiting().add(step.move());
+        }
+    }
+
     /** The controller may or may not have committed this step. The next image shows it. */
     void doubtful(Step step) {
         accepted(step);
@@ -107,11 +112,8 @@ final class BalanceRules {
                     .filter(id -> disks.sizeOn(id, move.partition()) < 0)
                     .forEach(id -> disks.arrived(id, move.move().bytes() / added.size()));
         }
-        filledMs.values().removeIf(ms -> nowMs - ms >= settings.pauseMs());
-        brokers.stream()
-                .filter(id -> disks.percent(id) > settings.diskPercent())
-                .forEach(id -> filledMs.put(id, nowMs));
-        now = new Situation(image, settings, nowMs, brokers, filledMs.keySet(), presence, disks, reassignments);
+        var spared = sparedDisks.observe(brokers, disks, settings, nowMs);
+        now = new Situation(image, settings, nowMs, brokers, spared, presence, disks, reassignments);
         var newNote = image.configs().of(ResourceType.BROKER, "").get(MoveNotes.NOTE);
         if (!Objects.equals(note, newNote)) {
             note = newNote;
@@ -298,6 +300,10 @@ final class BalanceRules {
             return "Brokers " + needy + " should lose replicas that may not be moved yet.";
         }
         var fresh = now.brokers(id -> now.isUp(id) && !now.isStable(id));
-        return fresh.isEmpty() ? null : "Brokers " + fresh + " get their share when they have run for long enough.";
+        if (!fresh.isEmpty()) {
+            return "Brokers " + fresh + " get their share when they have run for long enough.";
+        }
+        var spared = now.brokers(id -> now.isUp(id) && now.spared().contains(id));
+        return spared.isEmpty() ? null : "Brokers " + spared + " get no share yet, because their disks were too full.";
     }
 }

@@ -88,7 +88,8 @@ class AutoBalanceIT {
             return moves.size() == 2 && moves.findValues("reason").stream().allMatch(JsonNode::isTextual);
         });
         assertEquals("moving", moves("admin").at("/automatic/state").asText());
-        assertTrue(metrics().contains("barnabas_balance_moves{cause=\"share\"} 2"));
+        var metrics = metrics();
+        assertTrue(metrics.contains("barnabas_balance_moves{cause=\"share\"} 2"), metrics);
         assertEquals(
                 "{\"restricted\":true,\"automatic\":null,\"count\":0,\"moves\":[]}",
                 moves("guest").toString());
@@ -113,7 +114,7 @@ class AutoBalanceIT {
         await("two in-sync replicas on the other brokers", () -> partitions().stream()
                 .allMatch(partition -> partition.isr().size() == 2
                         && partition.replicas().stream().noneMatch(node -> node.id() == 3)));
-        await("the count", () -> metrics().contains("moves_total{cause=\"repair\",event=\"finished\"} 4"));
+        await("the count", () -> metrics().contains("events_total{cause=\"repair\",event=\"finished\"} 4"));
         var lines = log.lines("Broker 3 has been away");
         assertEquals(4, lines.size(), lines::toString);
         lines.forEach(line -> assertFalse(line.contains(" 0 bytes"), "the brokers report sizes: " + line));
@@ -203,7 +204,7 @@ class AutoBalanceIT {
     }
 
     private String metrics() throws Exception {
-        return get(CONTROLLER, "/metrics", "admin");
+        return get(CONTROLLER, "/metrics", "admin").replace(",}", "}");
     }
 
     private String get(int node, String path, String user) throws Exception {

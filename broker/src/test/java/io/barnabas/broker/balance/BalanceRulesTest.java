@@ -12,7 +12,6 @@ import static io.barnabas.broker.balance.BalanceWorld.MAX_MOVES;
 import static io.barnabas.broker.balance.BalanceWorld.PAUSE_S;
 import static io.barnabas.broker.balance.BalanceWorld.STABLE_S;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BalanceRulesTest {
@@ -195,17 +194,18 @@ class BalanceRulesTest {
     }
 
     @Test
-    void aDiskThatFillsAndEmptiesGetsNothingBack() {
+    void aDiskThatFillsAndEmptiesGetsItsShareEverMoreRarely() {
         var world = settled(4, 12, 2);
         world.partitionBytes = 50_000;
-        for (int i = 0; i < 6; i++) {
-            world.otherBytes.put(1, 800_000L);
-            world.pass(PAUSE_S / 4);
+        for (int pauses : List.of(1, 2, 4)) {
+            world.otherBytes.put(1, 700_000L);
+            world.pass(5);
             world.otherBytes.put(1, 0L);
-            world.pass(PAUSE_S / 20);
+            assertEquals(1, world.replicasOn(1));
+            assertNoMoves(world, pauses * PAUSE_S - 5);
+            world.pass(5 * STABLE_S);
+            assertEquals(6, world.replicasOn(1));
         }
-        assertFalse(world.begun.isEmpty());
-        world.begun.forEach(step -> assertFalse(step.move().move().added().contains(1)));
     }
 
     @Test

@@ -84,13 +84,17 @@ final class BalanceWorld {
             image.cluster().brokers().stream()
                     .filter(broker -> reports && broker.isActive())
                     .forEach(broker -> rules.report(usage(broker.id())));
-            rules.decide(image, SETTINGS, nowMs).steps().forEach(this::take);
+            var steps = rules.decide(image, SETTINGS, nowMs).steps();
+            for (var step : steps) {
+                var request = step.request();
+                assertEquals(partition(request.partition()).partitionEpoch(), request.partitionEpoch());
+            }
+            steps.forEach(this::take);
         }
     }
 
     private void take(Step step) {
         var request = step.request();
-        assertEquals(partition(request.partition()).partitionEpoch(), request.partitionEpoch());
         if (request.cancels()) {
             givenUp.add(step);
             cancel(request.partition());
@@ -174,11 +178,11 @@ final class BalanceWorld {
             var isr = partition.replicas().stream()
                     .filter(id -> holds(partition, id) && isUp(id))
                     .toList();
-            change(
-                    partition,
-                    isr.isEmpty()
-                            ? new PartitionChangeRecord().leader(PartitionImage.NO_LEADER)
-                            : new PartitionChangeRecord().isr(isr).leader(isr.get(0)));
+            int leader = isr.isEmpty() ? PartitionImage.NO_LEADER : isr.get(0);
+            var nextIsr = isr.isEmpty() ? partition.isr() : isr;
+            if (leader != partition.leader() || !nextIsr.equals(partition.isr())) {
+                change(partition, new PartitionChangeRecord().isr(nextIsr).leader(leader));
+            }
         }
     }
 

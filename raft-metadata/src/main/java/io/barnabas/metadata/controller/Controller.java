@@ -10,6 +10,7 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -232,9 +233,13 @@ public final class Controller implements AutoCloseable {
         return call(now -> reassignments.alter(now, request));
     }
 
-    /** Applies the moves that are still valid, at most one for each partition, and returns these. */
-    public CompletionStage<Set<PlannedMove>> move(List<PlannedMove> moves) {
-        return call(now -> plannedMoves.apply(now, moves));
+    /**
+     * Applies the moves that are still valid, at most one for each partition, and returns these.
+     *
+     * @param plannedOn the brokers as the plan saw them. If one has gone since, no move is valid
+     */
+    public CompletionStage<Set<PlannedMove>> move(List<PlannedMove> moves, ClusterImage plannedOn) {
+        return call(now -> plannedMoves.apply(now, moves, plannedOn));
     }
 
     public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
+import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -21,7 +22,12 @@ final class PlannedMovesDecider {
     }
 
     /** Responds with the moves that were accepted. Precondition: each is about another partition. */
-    Decision<Set<PlannedMove>> apply(MetadataImage image, List<PlannedMove> moves) {
+    Decision<Set<PlannedMove>> apply(MetadataImage image, List<PlannedMove> moves, ClusterImage plannedOn) {
+        if (plannedOn.brokers().stream()
+                .anyMatch(broker -> broker.isActive() && !image.cluster().isActive(broker.id()))) {
+            // Too many brokers may be away now.
+            return Decision.nothing(Set.of());
+        }
         var accepted = new HashSet<PlannedMove>();
         var records = new ArrayList<ApiMessage>();
         var room = configs.heapRoom(image);

@@ -26,7 +26,7 @@ class PlannedMovesDeciderTest {
     }
 
     private boolean accepts(PlannedMove move) {
-        var decision = decider.apply(image, List.of(move));
+        var decision = decider.apply(image, List.of(move), image.cluster());
         image = image.applyAll(decision.records());
         assertEquals(decision.response().size(), decision.records().size());
         return decision.response().contains(move);
@@ -60,6 +60,13 @@ class PlannedMovesDeciderTest {
         change(new PartitionChangeRecord().isr(List.of(1)));
         assertFalse(accepts(move));
         assertFalse(accepts(new PlannedMove(Deciders.idOf("deleted"), 0, 8, List.of(1, 3))));
+    }
+
+    @Test
+    void nothingMovesIfABrokerHasGoneSinceThePlan() {
+        var decision = decider.apply(Deciders.fence(image, 4), List.of(plan(1, 3)), image.cluster());
+        assertEquals(List.of(), decision.records());
+        assertTrue(decision.response().isEmpty());
     }
 
     @Test
