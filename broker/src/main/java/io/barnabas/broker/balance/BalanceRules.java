@@ -34,6 +34,7 @@ final class BalanceRules {
     private final Presence presence = new Presence();
     private final Disks disks = new Disks();
     private final SparedDisks sparedDisks = new SparedDisks();
+    private final SparedDisks overflowedDisks = new SparedDisks();
     private final Reassignments reassignments = new Reassignments();
     private final Map<Cause, Round> rounds = new EnumMap<>(Cause.class);
     /** When a move with this cause was last seen under way. */
@@ -112,8 +113,9 @@ final class BalanceRules {
                     .filter(id -> disks.sizeOn(id, move.partition()) < 0)
                     .forEach(id -> disks.arrived(id, move.move().bytes() / added.size()));
         }
-        var spared = sparedDisks.observe(brokers, disks, settings, nowMs);
-        now = new Situation(image, settings, nowMs, brokers, spared, presence, disks, reassignments);
+        var spared = sparedDisks.observe(brokers, disks, settings.diskPercent(), settings, nowMs);
+        var overflowed = overflowedDisks.observe(brokers, disks, settings.giveUpPercent(Cause.REPAIR), settings, nowMs);
+        now = new Situation(image, settings, nowMs, brokers, spared, overflowed, presence, disks, reassignments);
         var newNote = image.configs().of(ResourceType.BROKER, "").get(MoveNotes.NOTE);
         if (!Objects.equals(note, newNote)) {
             note = newNote;
@@ -144,7 +146,9 @@ final class BalanceRules {
         var move = reassignments.own(name);
         // A cancellation would take away the leader, and perhaps the only complete copy.
         boolean mayCancel = now.isUp(partition.leader()) && !partition.addingReplicas().contains(partition.leader());
-        if (!mayCancel || (move == null && isCommandAtWork())) {
+        // A command waits for the moves that it finds, so an inherited one must be given up without it.
+        boolean isOfCommand = move == null && !reassignments.isInherited(name) && isCommandAtWork();
+        if (!mayCancel || isOfCommand) {
             return;
         }
         for (int id : partition.addingReplicas()) {

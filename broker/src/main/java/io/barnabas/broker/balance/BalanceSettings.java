@@ -17,6 +17,7 @@ import io.barnabas.metadata.image.MetadataImage;
  * @param stableMs a broker must be up for so long to get replicas, and a change must be so old to be followed by a plan
  * @param pauseMs for so long, an operator's choice stands, and a relieved disk gets no replicas
  * @param diskPercent a fuller disk is relieved
+ * @param minInsyncReplicas the default of topics
  */
 record BalanceSettings(
         boolean enabled,
@@ -26,7 +27,10 @@ record BalanceSettings(
         long pauseMs,
         int maxMoves,
         int maxAbsentBrokers,
-        int diskPercent) {
+        int diskPercent,
+        int minInsyncReplicas) {
+    static final String MIN_INSYNC = "min.insync.replicas";
+
     private static final String PREFIX = "auto.balance.";
     private static final int DISK_GAP_PERCENT = 10;
 
@@ -43,12 +47,13 @@ record BalanceSettings(
                 config.longValue("auto.balance.pause.ms"),
                 config.intValue("auto.balance.max.moves"),
                 config.intValue("auto.balance.max.absent.brokers"),
-                config.intValue("auto.balance.disk.percent"));
+                config.intValue("auto.balance.disk.percent"),
+                config.intValue(MIN_INSYNC));
     }
 
     private static Map<String, String> dynamic(MetadataImage image, String resource) {
         var values = new HashMap<>(image.configs().of(ResourceType.BROKER, resource));
-        values.keySet().removeIf(key -> !key.startsWith(PREFIX));
+        values.keySet().removeIf(key -> !key.startsWith(PREFIX) && !key.equals(MIN_INSYNC));
         return DynamicConfigs.usable(values, !resource.isEmpty());
     }
 

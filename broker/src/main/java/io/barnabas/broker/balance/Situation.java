@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.TopicPartition;
@@ -16,6 +17,7 @@ import io.barnabas.protocol.TopicPartition;
  *
  * @param brokers those that are registered or have replicas
  * @param spared brokers whose disks were too full a short time ago
+ * @param overflowed those whose disks were so full that not even a repair goes there
  */
 record Situation(
         MetadataImage image,
@@ -23,6 +25,7 @@ record Situation(
         long nowMs,
         Set<Integer> brokers,
         Set<Integer> spared,
+        Set<Integer> overflowed,
         Presence presence,
         Disks disks,
         Reassignments reassignments) {
@@ -61,7 +64,9 @@ record Situation(
     /** Tells whether a broker's past allows moves to it. Cordons and free space are other questions. */
     boolean isTrusted(int id, Cause cause) {
         return cause == Cause.REPAIR
-                ? presence.isUpFor(id, settings.patienceMs(), nowMs) && (disks.isKnown(id) || isSilent(id))
+                ? presence.isUpFor(id, settings.patienceMs(), nowMs)
+                        && (disks.isKnown(id) || isSilent(id))
+                        && !overflowed.contains(id)
                 : isStable(id) && !spared.contains(id);
     }
 
@@ -103,6 +108,18 @@ record Situation(
                 && partition.replicas().equals(move.move().before())
                 && isUp(partition.leader())
                 && !reassignments.isLeftAlone(move.partition(), move.cause())
-                && (move.cause() != Cause.SHARE || partition.isr().containsAll(partition.replicas()));
+                && (move.cause() != Cause.SHARE || partition.isr().containsAll(partition.replicas()))
+                && (move.cause() == Cause.REPAIR || !stopsWrites(move));
+    }
+
+    /**
+     * A partition with fewer replicas than min.insync.replicas takes writes while all are in sync. The replica that a
+     * move adds counts too, so writes with acks=all would fail until it has caught up.
+     */
+    private boolean stopsWrites(OwnMove own) {
+        var move = own.move();
+        var ofTopic = image.configs().of(ResourceType.TOPIC, move.topic()).get(BalanceSettings.MIN_INSYNC);
+        int minimum = ofTopic == null ? settings.minInsyncReplicas() : Integer.parseInt(ofTopic.trim());
+        return !move.onlyReorders() && minimum > move.before().size();
     }
 }

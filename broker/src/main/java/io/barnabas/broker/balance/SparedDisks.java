@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Remembers whose disks have been too full. Such a broker gets no share for a pause. The pause doubles each time the
+ * Remembers whose disks have been too full. Such a broker gets no replicas for a pause. The pause doubles each time the
  * disk fills again after one, so that a disk that fills and empties in turn is soon left out.
  */
 final class SparedDisks {
@@ -21,11 +21,11 @@ final class SparedDisks {
         }
     }
 
-    /** Notes which of these brokers are too full now, forgets all others, and returns those that are spared. */
-    Set<Integer> observe(Set<Integer> ids, Disks disks, BalanceSettings settings, long nowMs) {
+    /** Notes which of these brokers are fuller than so many percent, forgets all others, and returns those that are spared. */
+    Set<Integer> observe(Set<Integer> ids, Disks disks, int percent, BalanceSettings settings, long nowMs) {
         brokers.keySet().retainAll(ids);
         for (int id : ids) {
-            if (disks.percent(id) > settings.diskPercent()) {
+            if (disks.percent(id) > percent) {
                 var last = brokers.get(id);
                 int doublings =
                         last == null ? 0 : last.doublings() + (last.isSpared(settings.pauseMs(), nowMs) ? 0 : 1);

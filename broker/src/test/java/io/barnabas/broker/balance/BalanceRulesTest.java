@@ -318,6 +318,44 @@ class BalanceRulesTest {
     }
 
     @Test
+    void aCommandDoesNotWaitForEverForAnInheritedMove() {
+        var world = filling();
+        world.stop(4);
+        world.replaceController();
+        for (int second = 0; second <= ABSENT_S; second++) {
+            world.set(MoveNotes.NOTE, "at " + second);
+            world.pass(1);
+        }
+        assertEquals(List.of(), world.moving());
+    }
+
+    @Test
+    void noMoveMakesAPartitionRefuseWrites() {
+        var world = settled(2, 6, 1);
+        world.setForTopic("min.insync.replicas", "2");
+        world.start(3);
+        assertNoMoves(world, LONG_S);
+        world.setForTopic("min.insync.replicas", "1");
+        world.pass(5 * STABLE_S);
+        assertEquals(2, world.replicasOn(3));
+    }
+
+    @Test
+    void aRepairDoesNotReturnToADiskThatItHasOverfilled() {
+        var world = settled(3, 1, 2);
+        world.copies = false;
+        world.stop(2);
+        world.pass(ABSENT_S + 1);
+        world.otherBytes.put(3, 950_000L);
+        world.pass(1);
+        assertEquals(1, world.givenUp.size());
+        world.otherBytes.put(3, 0L);
+        assertNoMoves(world, PAUSE_S - 1);
+        world.pass(5);
+        assertEquals(1, world.moving().size());
+    }
+
+    @Test
     void brokersThatDoNotReportAreNamedAndStillUsed() {
         var world = new BalanceWorld(4, 12, 2);
         world.reports = false;

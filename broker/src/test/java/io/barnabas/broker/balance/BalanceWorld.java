@@ -34,7 +34,7 @@ final class BalanceWorld {
 
     private static final Uuid TOPIC = new Uuid(9, 9);
     private static final BalanceSettings SETTINGS = new BalanceSettings(
-            true, 1_000, ABSENT_S * 1_000L, STABLE_S * 1_000L, PAUSE_S * 1_000L, MAX_MOVES, 1, 85);
+            true, 1_000, ABSENT_S * 1_000L, STABLE_S * 1_000L, PAUSE_S * 1_000L, MAX_MOVES, 1, 85, 1);
 
     final List<Step> begun = new ArrayList<>();
     final List<Step> givenUp = new ArrayList<>();
@@ -224,9 +224,17 @@ final class BalanceWorld {
     }
 
     void set(String key, String value) {
+        set(ResourceType.BROKER, "", key, value);
+    }
+
+    void setForTopic(String key, String value) {
+        set(ResourceType.TOPIC, "t", key, value);
+    }
+
+    private void set(ResourceType type, String name, String key, String value) {
         image = image.apply(new ConfigRecord()
-                .resourceType(ResourceType.BROKER.id())
-                .resourceName("")
+                .resourceType(type.id())
+                .resourceName(name)
                 .name(key)
                 .value(value));
     }
