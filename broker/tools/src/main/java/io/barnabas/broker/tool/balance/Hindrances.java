@@ -1,6 +1,8 @@
 package io.barnabas.broker.tool.balance;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,13 +24,13 @@ final class Hindrances {
     /** Brokers stop writing before a disk is completely full. */
     private static final int RESERVE_PERCENT = 5;
 
-    /** The least that something had left to copy, and since when. */
-    private record Best(long bytesLeft, long timeMs) {}
+    /** What something has left to copy, and when that last became less. */
+    private record Gain(long bytesLeft, long timeMs) {}
 
     private final int stuckMs;
-    private final Map<TopicPartition, Best> best = new HashMap<>();
+    private final Map<TopicPartition, Gain> gains = new HashMap<>();
     private final Set<String> told = new HashSet<>();
-    private Best bestOfAll;
+    private final Deque<Gain> ofAll = new ArrayDeque<>();
 
     Hindrances(int stuckMs) {
         this.stuckMs = stuckMs;
@@ -38,17 +40,15 @@ final class Hindrances {
     List<String> news(List<Move> unfinished, Look look, Growth growth) {
         Map<String, List<Move>> stuck = new TreeMap<>();
         for (var move : unfinished) {
-            var own = best.compute(Look.id(move), (id, was) -> better(was, look.bytesLeft(move), look));
+            var own = gains.compute(Look.id(move), (id, was) -> next(was, look.bytesLeft(move), look));
             if (look.timeMs() - own.timeMs() >= stuckMs) {
                 fault(move, look)
                         .ifPresent(reason -> stuck.computeIfAbsent(reason, key -> new ArrayList<>())
                                 .add(move));
             }
         }
-        long left = unfinished.stream().mapToLong(look::bytesLeft).sum();
-        bestOfAll = better(bestOfAll, left, look);
         var slow = "the new replicas do not catch up";
-        if (stuck.isEmpty() && look.timeMs() - bestOfAll.timeMs() >= (long) SLOWNESS_FACTOR * stuckMs) {
+        if (losesGround(unfinished, look) && stuck.isEmpty()) {
             stuck.put(slow, unfinished);
         }
         told.retainAll(stuck.keySet());
@@ -62,11 +62,19 @@ final class Hindrances {
         return news;
     }
 
-    private static Best better(Best was, long bytesLeft, Look look) {
-        // Without a leader or its size, nothing seems to be left.
-        return was == null || bytesLeft < was.bytesLeft() || (was.bytesLeft() == 0 && bytesLeft > 0)
-                ? new Best(bytesLeft, look.timeMs())
-                : was;
+    /** Whether all moves together have gained nothing for a long time. Single steps say little under a throttle. */
+    private boolean losesGround(List<Move> unfinished, Look look) {
+        long left = unfinished.stream().mapToLong(look::bytesLeft).sum();
+        long longAgo = look.timeMs() - ((long) SLOWNESS_FACTOR * stuckMs);
+        ofAll.add(new Gain(left, look.timeMs()));
+        while (ofAll.stream().skip(1).findFirst().filter(next -> next.timeMs() <= longAgo).isPresent()) {
+            ofAll.removeFirst();
+        }
+        return ofAll.getFirst().timeMs() <= longAgo && left >= ofAll.getFirst().bytesLeft();
+    }
+
+    private static Gain next(Gain was, long bytesLeft, Look look) {
+        return new Gain(bytesLeft, was == null || bytesLeft < was.bytesLeft() ? look.timeMs() : was.timeMs());
     }
 
     private static Optional<String> fault(Move move, Look look) {
