@@ -203,13 +203,20 @@ public final class Mover {
             var layout = awaitBrokers(job, expected, work.claim());
             var plan = job.planner().apply(layout);
             if (!plan.isEmpty() && plans < MAX_PLANS) {
+                int done = work.moves().tally().movesDone();
                 work.moves().carryOut(plan);
+                if (done == work.moves().tally().movesDone()) {
+                    // None was possible, as during an election.
+                    retries.pause(pace.pollMs());
+                    work.claim().keep();
+                }
                 continue;
             }
             List<Plan.Obstacle> obstacles = new ArrayList<>(plan.obstacles());
             if (!plan.isEmpty()) {
                 obstacles.add(new Plan.Obstacle(
-                        Hindrances.names(plan.moves()), "The cluster keeps changing. Run the command again."));
+                        Hindrances.names(plan.moves()),
+                        "A leader or a broker is missing, or the cluster keeps changing. Run the command again."));
             }
             if (obstacles.isEmpty()) {
                 Map<Setting, Optional<String>> settings = new HashMap<>();
