@@ -97,9 +97,18 @@ public final class OwnConfigs {
         alter(values, SET);
     }
 
+    /** Throws what {@link #write} would, and changes nothing. */
+    public void validate(Map<Setting, Optional<String>> values) {
+        alter(values, SET, true);
+    }
+
     void alter(Map<Setting, Optional<String>> values, byte operation) {
+        alter(values, operation, false);
+    }
+
+    private void alter(Map<Setting, Optional<String>> values, byte operation, boolean validateOnly) {
         grouped(values.keySet()).forEach((broker, resources) -> {
-            var request = new IncrementalAlterConfigsRequest();
+            var request = new IncrementalAlterConfigsRequest().validateOnly(validateOnly);
             resources.forEach((resource, own) -> {
                 var changes = new IncrementalAlterConfigsRequest.AlterConfigsResource()
                         .resourceType(resource.type().id())

@@ -123,6 +123,8 @@ final class Throttle {
                     "The lists of throttled replicas of topic " + moves.get(0).topic()
                             + " are too long to be restored afterwards. Delete " + LEADERS + " and " + FOLLOWERS + ".");
         }
+        // A user who may not change these configs could not restore them either, and the note would stay.
+        retries.run(() -> configs.validate(ours));
         claim.write(note, Map.of());
         claim.change(() -> configs.write(ours));
         minimums.forEach((setting, value) -> report.notice("Topic " + setting.name() + " has fewer replicas than "

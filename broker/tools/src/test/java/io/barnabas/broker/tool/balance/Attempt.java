@@ -20,7 +20,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** A command that runs on a thread of this JVM, with short times, and can be interrupted or made to crash. */
 final class Attempt {
     static final Duration PATIENCE = Duration.ofSeconds(60);
-    static final Pace QUICK = new Pace(50, 100, 1_500, 300, 60_000, 4, 1L << 30);
+    static final Pace QUICK = new Pace(50, 300, 60_000, 100, 60_000, 4, 1L << 30);
+    /** For the command after a crash, whose process is still there. */
+    static final Pace IMPATIENT = new Pace(50, 300, 200, 100, 60_000, 4, 1L << 30);
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final CompletableFuture<Mover.Outcome> outcome = new CompletableFuture<>();

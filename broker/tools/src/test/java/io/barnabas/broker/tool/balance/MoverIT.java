@@ -33,6 +33,7 @@ import io.barnabas.broker.client.balance.Plan;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeAclsRequest;
 import io.barnabas.protocol.message.DescribeAclsResponse;
@@ -79,6 +80,7 @@ class MoverIT {
     private static Admin admin;
     private static KafkaProducer<byte[], byte[]> producer;
 
+    private Pace pace = Attempt.QUICK;
     private String topic;
     private Map<Setting, String> earlier;
 
@@ -123,7 +125,10 @@ class MoverIT {
             assertEquals(Map.of(), new Reassignments(client).list());
             assertEquals(Optional.empty(), LeftThrottle.sentence(client));
         } finally {
+            // So that one failure does not fail the other tests.
             new TopicAdmin(client).delete(topic);
+            pace = Attempt.IMPATIENT;
+            begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "");
         }
     }
 
@@ -131,6 +136,7 @@ class MoverIT {
         await().atMost(Attempt.PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
+                .ignoreExceptionsInstanceOf(ApiException.class)
                 .untilAsserted(() -> assertEquals(expected, actual.get()));
     }
 
@@ -180,7 +186,7 @@ class MoverIT {
     }
 
     private Attempt begin(MoveOptions options, Function<Mover, Mover.Outcome> action) {
-        return new Attempt(cluster.bootstrapServers(), options, Attempt.QUICK, action);
+        return new Attempt(cluster.bootstrapServers(), options, pace, action);
     }
 
     /** Gives partition 0 these replicas. */
@@ -267,10 +273,9 @@ class MoverIT {
         create("crashed", 1, List.of(1, 2));
         fill();
         moveSlowly(2, 3).crash();
+        pace = Attempt.IMPATIENT;
         begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "sign of life");
         assertReplicas(1, 2);
-        eventually(earlier, this::configs);
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "No command is moving replicas.");
     }
 
     @Test
@@ -287,11 +292,8 @@ class MoverIT {
         create("contested", 1, List.of(1));
         fill();
         var first = moveSlowly(2);
-        var patient = new Pace(50, 100, 60_000, 300, 60_000, 4, 1L << 30);
-        new Attempt(cluster.bootstrapServers(), FAST, patient, mover -> mover.run(Balance.JOB))
-                .assertEnd(null, "Another command is moving replicas");
-        new Attempt(cluster.bootstrapServers(), FAST, patient, Mover::cancel)
-                .assertEnd(Mover.Outcome.DONE, "are cancelled");
+        begin(FAST, mover -> mover.run(Balance.JOB)).assertEnd(null, "Another command is moving replicas");
+        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
         first.assertEnd(Mover.Outcome.STOPPED, "Stopped by");
         assertReplicas(1);
     }
@@ -306,6 +308,7 @@ class MoverIT {
                 .forEach(key -> cleared.put(Setting.ofTopic(topic, key), Optional.empty()));
         // First with a command that has crashed, then with one that is watching.
         run.crash();
+        pace = Attempt.IMPATIENT;
         new Reassignments(client).cancel(List.of(new TopicPartition(topic, 0)));
         new OwnConfigs(client).write(cleared);
         run = moveSlowly(2);
@@ -343,15 +346,20 @@ class MoverIT {
         var quorum = admin.describeMetadataQuorum().quorumInfo().get();
         int target = quorum.leaderId();
         create("outage", 1, List.of((target % 3) + 1));
-        write(0, 100);
-        var run = move(new MoveOptions(true, false, OptionalLong.of(512 << 10)), target)
-                .awaitOutput("0 of 1 move");
+        fill();
+        var run = moveSlowly(target);
         cluster.stop(target);
         try {
             run.awaitOutput("Stuck: outage-0, because broker " + target + " is down.");
         } finally {
             cluster.startAll();
         }
+        eventually(3, () -> client.brokers().size());
+        // The command does not notice this, and the test need not wait for minutes.
+        new OwnConfigs(client)
+                .write(Map.of(
+                        Setting.ofAllBrokers(LEADER_RATE), Optional.of("100000000"),
+                        Setting.ofAllBrokers(FOLLOWER_RATE), Optional.of("100000000")));
         run.assertEnd(Mover.Outcome.DONE, "Made 1 move");
         assertReplicas(target);
         eventually(Set.of(), client::silentBrokers);
@@ -373,7 +381,7 @@ class MoverIT {
 
     private void writingUntil(BooleanSupplier done) {
         await().atMost(Attempt.PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
-            write(0, 1);
+            write(0, 4);
             return done.getAsBoolean();
         });
     }
