@@ -24,7 +24,8 @@ public final class LeftThrottle {
                     .filter(note -> state.commands().stream().allMatch(CommandId::isGone)
                             || System.currentTimeMillis() - note.timeMs() > SILENT_MS)
                     .map(note -> "\"barnabas " + Table.visible(note.command()) + "\" has left a replication throttle"
-                            + " behind. Run it again to continue, or \"barnabas cluster balance --cancel\".");
+                            + " behind." + Table.visible(note.lowered())
+                            + " Run it again to continue, or \"barnabas cluster balance --cancel\".");
         } catch (ApiException e) {
             return Optional.empty();
         }

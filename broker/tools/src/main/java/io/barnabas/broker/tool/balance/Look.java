@@ -71,6 +71,16 @@ record Look(long timeMs, Map<TopicPartition, Replicas> partitions, Map<Integer, 
                         .toList();
     }
 
+    /**
+     * Whether an old replica has all records. If a topic allows unclean elections, the controller also cancels a move
+     * without one, and deletes the only complete copies.
+     */
+    boolean mayTakeBack(Move move) {
+        var replicas = partitions.get(id(move));
+        return replicas != null
+                && move.before().stream().anyMatch(old -> replicas.inSync().contains(old) && brokers.containsKey(old));
+    }
+
     long bytesLeft(Move move, int broker) {
         return Math.max(0, size(move, leader(move)) - size(move, broker));
     }

@@ -179,7 +179,8 @@ public final class Mover {
                 }
                 int running = work.moves().own().size();
                 if (running > 0) {
-                    return "Still under way, with the throttle: " + Report.count(running, "move") + "." + again;
+                    return "Still under way, with the throttle: " + Report.count(running, "move") + "."
+                            + work.claim().note().lowered() + again;
                 }
                 return "No move of this command is under way."
                         + restored(work.throttle().restore(Deadline.now(), pace.pollMs()));
@@ -193,6 +194,12 @@ public final class Mover {
 
     private static void takeBack(Work work) {
         work.moves().cancel(work.claim().note().moves());
+        var rest = work.moves().own();
+        if (!rest.isEmpty()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+                    Hindrances.names(rest) + " cannot be moved back while no old replica is up and in sync.");
+        }
     }
 
     private Outcome complete(Job job, Set<Integer> expected, Work work) {

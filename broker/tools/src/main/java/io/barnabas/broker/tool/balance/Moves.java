@@ -61,13 +61,10 @@ final class Moves {
 
     /** Finishes the moves of an earlier command. One to a leaving broker is taken back, as that may be dead. */
     void resume(Set<Integer> leaving) {
-        var own = own();
-        cancel(own.stream()
+        cancel(own().stream()
                 .filter(move -> !Collections.disjoint(move.added(), leaving))
                 .toList());
-        var rest = own.stream()
-                .filter(move -> Collections.disjoint(move.added(), leaving))
-                .toList();
+        var rest = own();
         if (!rest.isEmpty()) {
             report.notice("Continuing " + Report.count(rest.size(), "move") + " of an earlier command.");
             throttle.setRate(wantedRate);
@@ -175,7 +172,8 @@ final class Moves {
                     throttle.cover(look.brokers().keySet());
                     adjustRate(growth.used(moves));
                 }
-                hindrances.news(unfinished, look, growth).forEach(report::notice);
+                var advice = areOwn ? "" : " Kafka's kafka-reassign-partitions.sh --cancel ends the moves of others.";
+                hindrances.news(unfinished, look, growth).forEach(reason -> report.notice(reason + advice));
                 report.progress(counter.at(unfinished, look), areOwn ? throttle.rate() : 0);
             }
         }
@@ -198,15 +196,16 @@ final class Moves {
         }
     }
 
-    /** Takes moves back. */
+    /** Takes moves back, except those that would lose records by that. */
     void cancel(List<Move> moves) {
         if (moves.isEmpty()) {
             return;
         }
         claim.change(() -> {
             var ongoing = reassignments.list();
+            var look = Look.at(client, moves);
             reassignments.cancel(moves.stream()
-                    .filter(move -> runs(move, ongoing))
+                    .filter(move -> runs(move, ongoing) && look.mayTakeBack(move))
                     .map(Look::id)
                     .toList());
         });

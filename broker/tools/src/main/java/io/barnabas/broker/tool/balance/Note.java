@@ -58,6 +58,18 @@ record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier,
         return new Note(newCommand, newTimeMs, earlier, moves);
     }
 
+    /** A sentence, after a space, about topics with a lowered min.insync.replicas; empty if there are none. */
+    String lowered() {
+        var topics = earlier.keySet().stream()
+                .filter(setting -> setting.key().equals(Throttle.MIN_IN_SYNC))
+                .map(Setting::name)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return topics.isEmpty()
+                ? ""
+                : " Until a command restores it, " + Throttle.MIN_IN_SYNC + " stays lowered for " + topics + ".";
+    }
+
     /** Entries with semicolons between them. Neither names of topics nor the noted values can contain one. */
     String text() {
         var entries = new TreeSet<String>();

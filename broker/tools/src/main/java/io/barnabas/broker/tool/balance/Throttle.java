@@ -173,9 +173,24 @@ final class Throttle {
     void restoreTopics() {
         var topics = noted(Setting::isOfTopic);
         if (!topics.isEmpty() || !claim.note().moves().isEmpty()) {
-            claim.change(() -> configs.write(topics));
+            var due = new HashMap<>(topics);
+            due.keySet().removeAll(raisedMeanwhile());
+            claim.change(() -> configs.write(due));
             claim.write(claim.note().without(topics.keySet()).withMoves(List.of()), Map.of());
         }
+    }
+
+    /** The lowered minimums that somebody has raised since. Their earlier value could weaken that choice. */
+    private Set<Setting> raisedMeanwhile() {
+        var lowered = noted(setting -> setting.key().equals(MIN_IN_SYNC)).keySet();
+        Set<Setting> raised = new HashSet<>();
+        retries.get(() -> configs.read(lowered)).forEach((setting, value) -> claim.note().moves().stream()
+                .filter(move -> move.topic().equals(setting.name()))
+                .map(move -> move.before().size())
+                .min(Integer::compare)
+                .filter(ours -> Integer.parseInt(value.text()) > ours)
+                .ifPresent(ours -> raised.add(setting)));
+        return raised;
     }
 
     /**

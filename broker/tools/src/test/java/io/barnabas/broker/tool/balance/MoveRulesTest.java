@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -75,6 +76,15 @@ class MoveRulesTest {
         assertEquals(
                 List.of(),
                 reasons(look(0, 1, 9, 8, DISK), look(3_000, 1, 900, 10, DISK), look(9_000, 1, 900, 500, DISK)));
+    }
+
+    @Test
+    void aMoveIsTakenBackOnlyToAnOldReplicaThatHasAllRecords() {
+        var running = look(0, 1, 9, 9, DISK);
+        assertTrue(running.mayTakeBack(MOVE));
+        // Broker 1 lags, and broker 2 is down.
+        var onlyNew = new Look.Replicas(3, List.of(1, 3, 2), List.of(2, 3));
+        assertFalse(new Look(0, Map.of(Look.id(MOVE), onlyNew), running.brokers()).mayTakeBack(MOVE));
     }
 
     @Test

@@ -368,7 +368,7 @@ class MoverIT {
     @Test
     void refusesOrRaisesARateBelowThatOfTheWrites() throws Exception {
         create("busy", 1, List.of(1));
-        fill();
+        write(0, 30);
         var run = moveSlowly(2);
         writingUntil(() -> run.output().contains("Made 1 move"));
         run.assertEnd(Mover.Outcome.DONE, "so the moves would not finish at 16.0 KiB/s");
@@ -379,9 +379,10 @@ class MoverIT {
         assertReplicas(2);
     }
 
+    /** Writes less than a follower can copy in the small fetches of this cluster. */
     private void writingUntil(BooleanSupplier done) {
-        await().atMost(Attempt.PATIENCE).pollInterval(Duration.ofMillis(20)).until(() -> {
-            write(0, 4);
+        await().atMost(Attempt.PATIENCE).pollInterval(Duration.ofMillis(100)).until(() -> {
+            write(0, 1);
             return done.getAsBoolean();
         });
     }
@@ -393,7 +394,7 @@ class MoverIT {
         var run = moveSlowly(1, 2, 3);
         write(0, 1);
         assertEquals(List.of(1), partitions(topic).get(0).inSync());
-        run.interrupt().assertEnd(Mover.Outcome.STOPPED, "so that writes go on");
+        run.interrupt().assertEnd(Mover.Outcome.STOPPED, "min.insync.replicas stays lowered for thin");
 
         assertCommand(0, "Continuing 1 move", "topic replicate thin --replicas 3 --yes");
         eventually(3, () -> partitions(topic).get(0).inSync().size());
@@ -401,6 +402,17 @@ class MoverIT {
         assertCommand(1, "promises more than 1 replica for thin", "topic replicate thin --replicas 1 --yes");
         assertCommand(0, "will fail while one replica is down", "topic replicate thin --replicas 2 --yes");
         eventually(2, () -> partitions(topic).get(0).all().size());
+    }
+
+    @Test
+    void keepsAMinimumThatWasRaisedMeanwhile() throws Exception {
+        create("raised", 1, List.of(1), Throttle.MIN_IN_SYNC, "2");
+        fill();
+        moveSlowly(1, 2, 3).interrupt().assertEnd(Mover.Outcome.STOPPED, "so that writes go on");
+        var minimum = Setting.ofTopic(topic, Throttle.MIN_IN_SYNC);
+        new OwnConfigs(client).write(Map.of(minimum, Optional.of("3")));
+        earlier.put(minimum, "3");
+        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
     }
 
     @Test
