@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.admin.AdminEndpoints;
-import io.barnabas.broker.admin.ElectionMetrics;
 import io.barnabas.broker.admin.CatchUp;
+import io.barnabas.broker.admin.ElectionMetrics;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.balance.DiskReporter;

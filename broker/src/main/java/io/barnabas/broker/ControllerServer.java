@@ -137,8 +137,7 @@ final class ControllerServer implements ControlPlane {
         var watches = parts.add(new NodeWatches(
                 config, node, self, new LifelineConnections(threads, peerSettings, security.toBrokers()), timer));
         var balancing = parts.add(new DaemonThreads("auto-balance", 1));
-        var balance =
-                parts.add(new AutoBalance(config, node.controller(), node::lead, balancing, timer, Clock.SYSTEM));
+        var balance = parts.add(new AutoBalance(config, node.controller(), node::lead, balancing, timer, Clock.SYSTEM));
         balance.registerMetrics(telemetry);
         node.metadata().listen(balance::apply);
         var handlers = ControllerHandlers.all(

@@ -72,7 +72,12 @@ public final class AutoBalance implements AutoCloseable {
      * @param thread runs one task at a time
      */
     public AutoBalance(
-            BrokerConfig config, Controller controller, Supplier<Lead> lead, Executor thread, Timer timer, Clock clock) {
+            BrokerConfig config,
+            Controller controller,
+            Supplier<Lead> lead,
+            Executor thread,
+            Timer timer,
+            Clock clock) {
         this.config = config;
         this.controller = controller;
         this.lead = lead;
@@ -133,14 +138,12 @@ public final class AutoBalance implements AutoCloseable {
                 .balanceState(current.state().label())
                 .balanceSentence(current.sentence())
                 .waitingMoves(current.waiting());
-        current.moves().stream()
-                .limit(MAX_REPORTED_MOVES)
-                .forEach(own -> response.automaticMoves()
-                        .add(new NodeReportResponse.AutomaticMove()
-                                .topic(own.move().topic())
-                                .partition(own.move().index())
-                                .target(own.move().after())
-                                .reason(own.reason())));
+        current.moves().stream().limit(MAX_REPORTED_MOVES).forEach(own -> response.automaticMoves()
+                .add(new NodeReportResponse.AutomaticMove()
+                        .topic(own.move().topic())
+                        .partition(own.move().index())
+                        .target(own.move().after())
+                        .reason(own.reason())));
         return response;
     }
 
@@ -245,7 +248,8 @@ public final class AutoBalance implements AutoCloseable {
         }
         if (!topics.isEmpty()) {
             // If this fails, the regular election of preferred leaders follows.
-            var unused = controller.electLeaders(new ElectLeadersRequest().topicPartitions(List.copyOf(topics.values())));
+            var unused =
+                    controller.electLeaders(new ElectLeadersRequest().topicPartitions(List.copyOf(topics.values())));
         }
     }
 
@@ -270,7 +274,8 @@ public final class AutoBalance implements AutoCloseable {
         if (isEnabled()) {
             long intervalMs = settings.intervalMs();
             boolean isBusy = status.state() == Status.State.MOVING;
-            next = timer.schedule(isBusy ? Math.min(intervalMs, BUSY_INTERVAL_MS) : intervalMs, () -> post(this::decide));
+            next = timer.schedule(
+                    isBusy ? Math.min(intervalMs, BUSY_INTERVAL_MS) : intervalMs, () -> post(this::decide));
         }
     }
 

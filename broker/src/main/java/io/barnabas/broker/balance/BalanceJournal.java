@@ -66,7 +66,10 @@ final class BalanceJournal {
     }
 
     void finished(OwnMove move) {
-        LOG.info("Automatic balance: {} is on {} now", move.partition(), move.move().after());
+        LOG.info(
+                "Automatic balance: {} is on {} now",
+                move.partition(),
+                move.move().after());
         count(move, "finished");
     }
 

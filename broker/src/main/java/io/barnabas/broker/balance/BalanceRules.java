@@ -145,7 +145,8 @@ final class BalanceRules {
     private void giveUpIfHopeless(TopicPartition name, PartitionImage partition, List<Step> steps) {
         var move = reassignments.own(name);
         // A cancellation would take away the leader, and perhaps the only complete copy.
-        boolean mayCancel = now.isUp(partition.leader()) && !partition.addingReplicas().contains(partition.leader());
+        boolean mayCancel =
+                now.isUp(partition.leader()) && !partition.addingReplicas().contains(partition.leader());
         // A command waits for the moves that it finds, so an inherited one must be given up without it.
         boolean isOfCommand = move == null && !reassignments.isInherited(name) && isCommandAtWork();
         if (!mayCancel || isOfCommand) {
@@ -204,7 +205,8 @@ final class BalanceRules {
     private String hindrance(Cause cause) {
         if (cause == Cause.REPAIR) {
             long longestMs = 2 * now.settings().absentMs();
-            boolean isOverdue = now.sources(cause).stream().anyMatch(id -> presence.isAwayFor(id, longestMs, now.nowMs()));
+            boolean isOverdue =
+                    now.sources(cause).stream().anyMatch(id -> presence.isAwayFor(id, longestMs, now.nowMs()));
             return isCommandAtWork() && !isOverdue ? "A command is moving replicas." : null;
         }
         if (isRecent(othersMs)) {
@@ -217,13 +219,14 @@ final class BalanceRules {
         if (!away.isEmpty()) {
             return "Brokers " + away + " are away. They keep their replicas for auto.balance.absent.ms.";
         }
-        var fresh = now.brokers(
-                id -> now.isUp(id) && !now.isStable(id) && reassignments.holders().contains(id));
+        var fresh = now.brokers(id ->
+                now.isUp(id) && !now.isStable(id) && reassignments.holders().contains(id));
         if (!fresh.isEmpty()) {
             return "Brokers " + fresh + " have not been seen running for auto.balance.stable.ms yet.";
         }
         boolean isUrgentWaiting = rounds.values().stream()
-                .anyMatch(round -> round.cause() != Cause.SHARE && !round.waiting().isEmpty());
+                .anyMatch(round ->
+                        round.cause() != Cause.SHARE && !round.waiting().isEmpty());
         return isUrgentWaiting ? "More urgent moves come first." : null;
     }
 
@@ -271,8 +274,9 @@ final class BalanceRules {
     /** Describes the last decision and its outcome. */
     Status status() {
         var moves = List.copyOf(reassignments.own());
-        int waiting =
-                rounds.values().stream().mapToInt(round -> round.waiting().size()).sum();
+        int waiting = rounds.values().stream()
+                .mapToInt(round -> round.waiting().size())
+                .sum();
         if (areManyAway()) {
             var sentence = "Nothing is moved, because too many brokers are away: " + now.brokers(now::isMissed) + ".";
             return new Status(State.BLOCKED, sentence, moves, waiting);

@@ -25,7 +25,12 @@ import io.barnabas.protocol.TopicPartition;
  * @param obstacle a sentence about what the plan leaves undone; null if there is nothing to say
  */
 record Round(
-        Cause cause, List<Integer> sources, Set<Integer> targets, long plannedMs, Deque<OwnMove> waiting, String obstacle) {
+        Cause cause,
+        List<Integer> sources,
+        Set<Integer> targets,
+        long plannedMs,
+        Deque<OwnMove> waiting,
+        String obstacle) {
 
     static Round plan(Cause cause, Situation now) {
         var sources = now.sources(cause);
@@ -37,8 +42,9 @@ record Round(
                 .map(move -> new OwnMove(cause, move, reason(cause, move, sources, now)))
                 .filter(now::allows)
                 // The partitions with the fewest copies are in the greatest danger.
-                .sorted(Comparator.comparingInt(move ->
-                        cause == Cause.REPAIR ? now.partition(move.partition()).isr().size() : 0))
+                .sorted(Comparator.comparingInt(move -> cause == Cause.REPAIR
+                        ? now.partition(move.partition()).isr().size()
+                        : 0))
                 .toList();
         if (cause == Cause.SHARE && !evensOut(plan, moves)) {
             moves = List.of();

@@ -50,7 +50,8 @@ final class BalanceWorld {
     boolean reports = true;
 
     private BalanceRules rules = new BalanceRules();
-    private MetadataImage image = MetadataImage.EMPTY.apply(new TopicRecord().name("t").topicId(TOPIC));
+    private MetadataImage image =
+            MetadataImage.EMPTY.apply(new TopicRecord().name("t").topicId(TOPIC));
     private long nowMs = -5_000;
     private long epoch;
 
@@ -77,7 +78,9 @@ final class BalanceWorld {
         for (int i = 0; i < seconds; i++) {
             nowMs += 1_000;
             for (var partition : partitions()) {
-                if (copies && partition.isReassigning() && partition.addingReplicas().stream().allMatch(this::isUp)) {
+                if (copies
+                        && partition.isReassigning()
+                        && partition.addingReplicas().stream().allMatch(this::isUp)) {
                     settle(partition, Reassignments.target(partition));
                 }
             }
@@ -123,7 +126,8 @@ final class BalanceWorld {
     }
 
     private static boolean holds(PartitionImage partition, int broker) {
-        return partition.replicas().contains(broker) && !partition.addingReplicas().contains(broker);
+        return partition.replicas().contains(broker)
+                && !partition.addingReplicas().contains(broker);
     }
 
     private long size(PartitionImage partition) {

@@ -107,8 +107,10 @@ final class BrokerFates {
         int id = anyLiving();
         boolean isSpare = living().size() > REPLICAS
                 && (id > VOTERS || dead.stream().allMatch(other -> other > VOTERS))
-                && living().stream().allMatch(each -> cluster.machine(each).node().isServing())
-                && partitions().allMatch(each -> each.isr().size() >= REPLICAS && living().containsAll(each.replicas()));
+                && living().stream()
+                        .allMatch(each -> cluster.machine(each).node().isServing())
+                && partitions()
+                        .allMatch(each -> each.isr().size() >= REPLICAS && living().containsAll(each.replicas()));
         if (isSpare) {
             events.log("node " + id + " dies for good");
             dead.add(id);

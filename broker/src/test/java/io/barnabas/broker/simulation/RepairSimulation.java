@@ -196,7 +196,8 @@ class RepairSimulation {
                     check(
                             partitions().stream()
                                     .map(PartitionImage::replicas)
-                                    .noneMatch(replicas -> replicas.contains(id) && !replicas.containsAll(fates.roomy())),
+                                    .noneMatch(
+                                            replicas -> replicas.contains(id) && !replicas.containsAll(fates.roomy())),
                             "The disk of node " + id + " is not relieved");
                 }
             }
@@ -206,13 +207,17 @@ class RepairSimulation {
             checkEven("replicas", id -> partition -> partition.replicas().contains(id));
             // A broker without space has fewer replicas, which may leave no even choice of leaders.
             if (fates.roomy().equals(fates.living())) {
-                checkEven("preferred leaders", id -> partition -> partition.replicas().get(0) == id);
+                checkEven(
+                        "preferred leaders",
+                        id -> partition -> partition.replicas().get(0) == id);
             }
         }
 
         private void checkEven(String what, IntFunction<Predicate<PartitionImage>> isOf) {
             var counts = new TreeMap<Integer, Long>();
-            fates.roomy().forEach(id -> counts.put(id, partitions().stream().filter(isOf.apply(id)).count()));
+            fates.roomy()
+                    .forEach(id -> counts.put(
+                            id, partitions().stream().filter(isOf.apply(id)).count()));
             check(
                     counts.isEmpty() || Collections.max(counts.values()) - Collections.min(counts.values()) <= 1,
                     "The " + what + " are not even: " + counts);

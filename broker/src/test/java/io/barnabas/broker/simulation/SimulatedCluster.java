@@ -44,11 +44,7 @@ final class SimulatedCluster {
 
     /** Like the other constructor, with more settings for all nodes. */
     SimulatedCluster(
-            EventQueue events,
-            int size,
-            boolean durable,
-            int minInsyncReplicas,
-            Map<String, String> settings) {
+            EventQueue events, int size, boolean durable, int minInsyncReplicas, Map<String, String> settings) {
         this.events = events;
         this.network = new SimulatedNetwork(events);
         var nodeIds = IntStream.rangeClosed(1, size).boxed().toList();

@@ -37,7 +37,8 @@ final class MockKubernetes implements AutoCloseable {
     MockKubernetes(JsonNode statefulSet, Path dir) throws IOException {
         var discovery = new YAMLMapper().readTree(DISCOVERY);
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        config = Files.writeString(dir.resolve("config"), """
+        config = Files.writeString(
+                dir.resolve("config"), """
                 clusters: [{name: mock, cluster: {server: "http://127.0.0.1:%s"}}]
                 contexts: [{name: mock, context: {cluster: mock}}]
                 current-context: mock

@@ -86,7 +86,8 @@ final class Pods implements AutoCloseable {
         for (var mount : broker().path("volumeMounts")) {
             command.add(mount(mount, pod));
         }
-        command.add("--memory=" + broker().at("/resources/limits/memory").asText().replace("Gi", "g"));
+        command.add(
+                "--memory=" + broker().at("/resources/limits/memory").asText().replace("Gi", "g"));
         command.add(broker().path("image").asText());
         broker().path("command").forEach(word -> command.add(word.asText()));
         Ended.run(command).output();
@@ -148,7 +149,8 @@ final class Pods implements AutoCloseable {
             assertTrue(variable.get("value").isTextual(), variable::toString);
             return variable.get("value").asText();
         }
-        assertEquals("metadata.name", variable.at("/valueFrom/fieldRef/fieldPath").asText());
+        assertEquals(
+                "metadata.name", variable.at("/valueFrom/fieldRef/fieldPath").asText());
         return name(pod);
     }
 
@@ -231,7 +233,12 @@ final class Pods implements AutoCloseable {
 
     /** Stops a pod, which must end by itself in its grace period. Its volume stays. */
     void delete(int pod) throws IOException {
-        Ended.run("docker", "stop", "-t", spec().path("terminationGracePeriodSeconds").asText(), container(pod))
+        Ended.run(
+                        "docker",
+                        "stop",
+                        "-t",
+                        spec().path("terminationGracePeriodSeconds").asText(),
+                        container(pod))
                 .output();
         assertTrue(Set.of("0", "143").contains(inspect(pod, "ExitCode")), () -> name(pod) + " did not stop cleanly");
         kill(pod);

@@ -35,7 +35,8 @@ record Growth(long second, long third, long last, long allowance) {
     private static long noise(List<Sample> samples, Duration run) {
         return median(IntStream.range(1, samples.size())
                 .filter(i -> quarter(samples.get(i - 1), run) > 0)
-                .mapToObj(i -> Math.abs(samples.get(i).value() - samples.get(i - 1).value()))
+                .mapToObj(i ->
+                        Math.abs(samples.get(i).value() - samples.get(i - 1).value()))
                 .toList());
     }
 

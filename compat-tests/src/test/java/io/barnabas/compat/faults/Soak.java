@@ -1,6 +1,5 @@
 package io.barnabas.compat.faults;
 
-import io.barnabas.compat.cluster.Product;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+
+import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
@@ -144,7 +145,8 @@ final class Soak {
         new Combination(strike.fault(), strike.target())
                 .run(nodes, ROUND + round, strike.roles(), PAUSE)
                 .forEach((clients, verdict) -> verdict.contradictions()
-                        .forEach(found -> anomalies.add("round " + round + ", " + strike + ", " + clients + ": " + found)));
+                        .forEach(found ->
+                                anomalies.add("round " + round + ", " + strike + ", " + clients + ": " + found)));
     }
 
     /** Other groups and transactional ids expire, but share groups and their configs stay until they are deleted. */
@@ -152,10 +154,13 @@ final class Soak {
         var admin = nodes.admin();
         var reset = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", null), AlterConfigOp.OpType.DELETE);
         Nodes.await("the deletion of share groups", Scene.RECOVERY, () -> {
-            for (var group : admin.listGroups(ListGroupsOptions.forShareGroups()).all().get()) {
+            for (var group :
+                    admin.listGroups(ListGroupsOptions.forShareGroups()).all().get()) {
                 if (group.groupId().startsWith(ROUND)) {
                     var configs = new ConfigResource(ConfigResource.Type.GROUP, group.groupId());
-                    admin.incrementalAlterConfigs(Map.of(configs, List.of(reset))).all().get();
+                    admin.incrementalAlterConfigs(Map.of(configs, List.of(reset)))
+                            .all()
+                            .get();
                     admin.deleteShareGroups(List.of(group.groupId())).all().get();
                 }
             }

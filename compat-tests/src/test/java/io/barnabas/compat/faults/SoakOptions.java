@@ -28,6 +28,7 @@ record SoakOptions(Duration length, long seed) {
             throw new IllegalArgumentException("A soak needs --soak with 1 to " + MOST_MINUTES + " minutes.");
         }
         return new SoakOptions(
-                Duration.ofMinutes(minutes), numbers.containsKey("--seed") ? numbers.get("--seed") : anySeed.getAsLong());
+                Duration.ofMinutes(minutes),
+                numbers.containsKey("--seed") ? numbers.get("--seed") : anySeed.getAsLong());
     }
 }

@@ -96,7 +96,8 @@ final class SoakReport {
     synchronized void conclude(Anomalies anomalies) {
         var run = elapsed();
         System.out.printf(
-                "%n%d rounds in %d min %d s, with the faults %s.%n", totals.rounds(), run.toMinutes(), run.toSeconds() % 60, faults);
+                "%n%d rounds in %d min %d s, with the faults %s.%n",
+                totals.rounds(), run.toMinutes(), run.toSeconds() % 60, faults);
         System.out.printf(
                 "Retention deleted %d records, compaction %d. Balancing moved %d replicas.%n%n",
                 totals.expired(), totals.compacted(), totals.moved());
@@ -126,7 +127,9 @@ final class SoakReport {
 
     /** The CPU time of this process and of all that it has started, also of those that have ended. */
     private static long cpuTicks() {
-        return Stream.concat(Stream.of(ProcessHandle.current()), ProcessHandle.current().descendants())
+        return Stream.concat(
+                        Stream.of(ProcessHandle.current()),
+                        ProcessHandle.current().descendants())
                 .mapToLong(SoakReport::cpuTicks)
                 .sum();
     }

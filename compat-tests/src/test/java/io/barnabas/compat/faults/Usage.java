@@ -30,8 +30,8 @@ record Usage(Map<Resource, Long> values, String details) {
         var commands = Files.write(
                 scratch.resolve("jcmd.txt"), List.of("GC.class_histogram", "GC.heap_info", "Compiler.codecache"));
         var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        var details = Shell.output(
-                List.of(jcmd, "-J-XX:TieredStopAtLevel=1", Long.toString(pid), "-f", commands.toString()));
+        var details =
+                Shell.output(List.of(jcmd, "-J-XX:TieredStopAtLevel=1", Long.toString(pid), "-f", commands.toString()));
         var live = LIVE_BYTES.matcher(details);
         if (!live.find()) {
             throw new IOException("jcmd has printed no histogram of classes: " + details);
@@ -40,13 +40,15 @@ record Usage(Map<Resource, Long> values, String details) {
         var values = new EnumMap<Resource, Long>(Resource.class);
         values.put(Resource.HEAP, Long.parseLong(live.group(1)));
         values.put(Resource.NATIVE, nativeBytes(details, Files.readAllLines(process.resolve("smaps"))));
-        var descriptors = describe(process.resolve("fd"), link -> Files.readSymbolicLink(link).toString());
+        var descriptors = describe(
+                process.resolve("fd"), link -> Files.readSymbolicLink(link).toString());
         long ofLogs = descriptors.stream()
                 .filter(file -> !file.endsWith(" (deleted)"))
                 .filter(file -> node.logDirs().stream().anyMatch(dir -> file.startsWith(dir + "/")))
                 .distinct()
                 .count();
-        var threads = describe(process.resolve("task"), task -> Files.readString(task.resolve("comm")).strip());
+        var threads = describe(process.resolve("task"), task -> Files.readString(task.resolve("comm"))
+                .strip());
         values.put(Resource.DESCRIPTORS, (long) descriptors.size());
         values.put(Resource.NOT_OF_LOGS, descriptors.size() - ofLogs);
         values.put(Resource.THREADS, (long) threads.size());

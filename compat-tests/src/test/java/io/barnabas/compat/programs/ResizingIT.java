@@ -192,7 +192,8 @@ class ResizingIT {
     private void assertAtRest(int size) throws Exception {
         var ids = IntStream.rangeClosed(1, size).boxed().collect(Collectors.toSet());
         traffic.awaitProgress("on " + size + " nodes");
-        assertEquals(Map.of(), admin.listPartitionReassignments().reassignments().get());
+        assertEquals(
+                Map.of(), admin.listPartitionReassignments().reassignments().get());
         await("three replicas of each partition are in sync", () -> partitions().stream()
                 .allMatch(each -> each.replicas().size() == 3 && each.isr().size() == 3));
         var counts = partitions().stream()
@@ -201,7 +202,9 @@ class ResizingIT {
         assertEquals(ids, counts.keySet());
         assertTrue(Collections.max(counts.values()) - Collections.min(counts.values()) <= 1, counts::toString);
         assertEquals(ids, brokers());
-        var voters = quorum().voters().stream().map(QuorumInfo.ReplicaState::replicaId).toList();
+        var voters = quorum().voters().stream()
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .toList();
         assertTrue(voters.size() >= 3 && ids.containsAll(voters), voters::toString);
         assertEquals(Map.of("1 " + OWN_THROTTLE.name(), OWN_THROTTLE.value()), throttles());
         run("cluster status --wait");

@@ -64,6 +64,7 @@ final class PlannedMovesDecider {
                 && target.size() == partition.replicas().size()
                 && Set.copyOf(target).size() == target.size()
                 && next.adding().stream()
-                        .allMatch(id -> cluster.isActive(id) && cluster.broker(id).takesReplicas());
+                        .allMatch(
+                                id -> cluster.isActive(id) && cluster.broker(id).takesReplicas());
     }
 }

@@ -49,7 +49,8 @@ public final class Layouts {
         }
         Map<TopicPartition, Long> sizes = new HashMap<>();
         dirs.values().forEach(own -> own.sizes().forEach((id, bytes) -> sizes.merge(id, bytes, Math::max)));
-        var unlisted = sizes.keySet().stream().map(TopicPartition::topic).collect(Collectors.toCollection(TreeSet::new));
+        var unlisted =
+                sizes.keySet().stream().map(TopicPartition::topic).collect(Collectors.toCollection(TreeSet::new));
         List<PartitionState> partitions = new ArrayList<>();
         for (var topic : topics) {
             unlisted.remove(topic.name());

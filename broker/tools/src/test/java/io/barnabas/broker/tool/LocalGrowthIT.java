@@ -89,10 +89,16 @@ class LocalGrowthIT {
         says(0, "barnabas cluster add --yes", "Node 5 works");
         sh(0, "barnabas cluster kill 4");
         says(0, "barnabas cluster remove 4 --yes", "Node 5 has a vote.");
-        assertFalse(sh(0, "barnabas acl list" + ADMIN + " --server $(" + server(5) + ")").contains("node-4"));
+        assertFalse(sh(0, "barnabas acl list" + ADMIN + " --server $(" + server(5) + ")")
+                .contains("node-4"));
 
         sh(0, "barnabas cluster stop");
-        assertEquals(3, sh(0, "barnabas cluster start").lines().filter(line -> line.startsWith("Node ")).count());
+        assertEquals(
+                3,
+                sh(0, "barnabas cluster start")
+                        .lines()
+                        .filter(line -> line.startsWith("Node "))
+                        .count());
         assertFalse(sh(0, "barnabas cluster status --wait").contains("throttle"));
         says(0, "barnabas consume t" + ADMIN + " 2>/dev/null | sort -nu | wc -l", "100");
     }
@@ -113,9 +119,14 @@ class LocalGrowthIT {
         sh(1, join);
         says(0, join + ADMIN, "joins it when it starts");
         sh(0, "LOG_DIR=logs barnabas start nine.properties --daemon");
-        sh(0, "cat nine.properties cluster/admin.properties >both; sed -i.old '/^ssl.keystore/d' both;"
-                + " kafka-metadata-quorum.sh --bootstrap-server $(" + server(1) + ") --command-config both add-controller");
-        says(1, "sed 's,/nine,/other,' nine.properties >other; " + join.replace("nine.properties", "other") + ADMIN,
+        sh(
+                0,
+                "cat nine.properties cluster/admin.properties >both; sed -i.old '/^ssl.keystore/d' both;"
+                        + " kafka-metadata-quorum.sh --bootstrap-server $(" + server(1)
+                        + ") --command-config both add-controller");
+        says(
+                1,
+                "sed 's,/nine,/other,' nine.properties >other; " + join.replace("nine.properties", "other") + ADMIN,
                 "Node 9 is running");
         says(2, "barnabas cluster remove 9 --yes", "Stop it now");
         sh(0, "barnabas stop nine.properties");

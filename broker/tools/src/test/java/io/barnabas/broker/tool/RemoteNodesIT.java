@@ -43,7 +43,8 @@ class RemoteNodesIT {
     static void start() throws Exception {
         for (int id = 1; id <= 3; id++) {
             InitialFeatures.write(
-                    BrokerConfig.load(file("old", id, "node-" + id, "controller.quorum.voters=" + id + "@a:1"), Map.of()),
+                    BrokerConfig.load(
+                            file("old", id, "node-" + id, "controller.quorum.voters=" + id + "@a:1"), Map.of()),
                     Release.named("4.3").orElseThrow().levels());
         }
         cluster = TestCluster.start(home, Map.of());
@@ -110,7 +111,8 @@ class RemoteNodesIT {
         run(0, join + file + " --yes");
         assertEquals(identity, DirectoryIdentity.read(home.resolve("new")));
 
-        DirectoryIdentity.format(home.resolve("foreign"), "other", 7, identity.directoryId().orElseThrow());
+        DirectoryIdentity.format(
+                home.resolve("foreign"), "other", 7, identity.directoryId().orElseThrow());
         says(1, join + file("eight", 7, "foreign", others) + " --yes", "Invalid cluster.id");
     }
 

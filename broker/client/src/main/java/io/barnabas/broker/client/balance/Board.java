@@ -45,8 +45,8 @@ final class Board {
         Map<Integer, Host> hostsById = new HashMap<>();
         for (BrokerState broker : all.values()) {
             racks.putIfAbsent(broker.rack(), racks.size());
-            Host host =
-                    new Host(hosts.size(), racks.get(broker.rack()), broker, registered.containsKey(broker.id()), limits);
+            Host host = new Host(
+                    hosts.size(), racks.get(broker.rack()), broker, registered.containsKey(broker.id()), limits);
             hosts.add(host);
             hostsById.put(broker.id(), host);
         }

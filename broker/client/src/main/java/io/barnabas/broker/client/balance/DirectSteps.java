@@ -135,7 +135,8 @@ final class DirectSteps {
             candidates.addLast(piece);
             if (piece.canGo(to) && steps.test(piece, to)) {
                 found++;
-                long rank = 3L * (tally.count(piece.group, to) - tally.count(piece.group, from)) + piece.priceOfStep(to);
+                long rank =
+                        3L * (tally.count(piece.group, to) - tally.count(piece.group, from)) + piece.priceOfStep(to);
                 if (rank < bestRank
                         || (rank == bestRank
                                 && Math.abs(piece.size() - idealSize) < Math.abs(best.size() - idealSize))) {

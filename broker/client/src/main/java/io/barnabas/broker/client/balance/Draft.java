@@ -162,7 +162,8 @@ final class Draft {
         if (copies == 0 && leader == old[0] && replicas.length == old.length) {
             return Optional.empty();
         }
-        List<Integer> after = Stream.of(Stream.of(leader), Stream.of(old), Stream.of(replicas).map(Replica::host))
+        List<Integer> after = Stream.of(
+                        Stream.of(leader), Stream.of(old), Stream.of(replicas).map(Replica::host))
                 .flatMap(hosts -> hosts)
                 .filter(this::isOn)
                 .distinct()

@@ -12,7 +12,8 @@ final class Evacuation {
     /** Places the largest partitions first, while the disks have the most room. */
     static void run(Board board) {
         board.drafts.stream()
-                .filter(draft -> draft.replicas().stream().anyMatch(replica -> replica.host().state.leaving()))
+                .filter(draft -> draft.replicas().stream()
+                        .anyMatch(replica -> replica.host().state.leaving()))
                 .sorted(Comparator.comparingLong(draft -> -draft.size))
                 .forEach(draft -> evacuate(board, draft));
     }

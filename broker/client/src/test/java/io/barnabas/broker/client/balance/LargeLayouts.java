@@ -8,7 +8,11 @@ import java.util.stream.IntStream;
 
 /** Clusters of 100 brokers, of which the last 10 are new and empty. Replicas lie at random, in different racks. */
 record LargeLayouts(
-        String name, int topicSize, IntUnaryOperator rackOfBroker, IntUnaryOperator factorOfTopic, boolean unequalSizes) {
+        String name,
+        int topicSize,
+        IntUnaryOperator rackOfBroker,
+        IntUnaryOperator factorOfTopic,
+        boolean unequalSizes) {
     static final int BROKERS = 100;
     static final int OLD_BROKERS = 90;
 
@@ -32,7 +36,8 @@ record LargeLayouts(
             List<Integer> replicas = new ArrayList<>();
             while (replicas.size() < factorOfTopic.applyAsInt(i / topicSize)) {
                 int id = random.nextInt(OLD_BROKERS);
-                if (replicas.stream().noneMatch(other -> rackOfBroker.applyAsInt(other) == rackOfBroker.applyAsInt(id))) {
+                if (replicas.stream()
+                        .noneMatch(other -> rackOfBroker.applyAsInt(other) == rackOfBroker.applyAsInt(id))) {
                     replicas.add(id);
                 }
             }

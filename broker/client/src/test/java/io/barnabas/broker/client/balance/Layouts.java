@@ -53,7 +53,10 @@ final class Layouts {
     }
 
     static List<String> topics(Layout layout) {
-        return layout.partitions().stream().map(PartitionState::topic).distinct().toList();
+        return layout.partitions().stream()
+                .map(PartitionState::topic)
+                .distinct()
+                .toList();
     }
 
     static long bytes(Layout layout, int id) {

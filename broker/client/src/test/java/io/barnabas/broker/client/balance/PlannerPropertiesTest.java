@@ -1,10 +1,5 @@
 package io.barnabas.broker.client.balance;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.barnabas.broker.client.balance.RandomLayouts.Racks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +7,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+
+import io.barnabas.broker.client.balance.RandomLayouts.Racks;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Properties of plans for random clusters. {@code -Dplanner.seeds=N} tries more of them. */
 class PlannerPropertiesTest {
@@ -80,8 +81,8 @@ class PlannerPropertiesTest {
         forEachSeed(random -> {
             Layout layout = random.troubled();
             List<PartitionState> partitions = random.shuffled(layout.partitions());
-            partitions.replaceAll(
-                    p -> new PartitionState(p.topic(), p.index(), p.replicas(), random.shuffled(p.inSync()), p.bytes()));
+            partitions.replaceAll(p ->
+                    new PartitionState(p.topic(), p.index(), p.replicas(), random.shuffled(p.inSync()), p.bytes()));
             Layout shuffled = new Layout(random.shuffled(layout.brokers()), partitions);
 
             planners(random, layout).forEach(planner -> assertEquals(planner.apply(layout), planner.apply(shuffled)));
@@ -152,7 +153,8 @@ class PlannerPropertiesTest {
             Plan replicate = Planner.replicate(layout, factors);
             for (PartitionState partition : Rules.check(layout, replicate).partitions()) {
                 assertEquals(
-                        partition.replicas().size() != factors.get(partition.topic()), isObstacle(replicate, partition));
+                        partition.replicas().size() != factors.get(partition.topic()),
+                        isObstacle(replicate, partition));
             }
         });
     }
@@ -198,7 +200,9 @@ class PlannerPropertiesTest {
         long topics = 0;
         for (PartitionState partition : layout.partitions()) {
             Map<String, Long> perRack = new HashMap<>();
-            partition.replicas().forEach(id -> perRack.merge(layout.brokers().get(id).rack(), 1L, Long::sum));
+            partition
+                    .replicas()
+                    .forEach(id -> perRack.merge(layout.brokers().get(id).rack(), 1L, Long::sum));
             racks += perRack.values().stream().mapToLong(count -> count * count).sum();
         }
         for (BrokerState broker : layout.brokers()) {
@@ -223,6 +227,7 @@ class PlannerPropertiesTest {
                 failures.add("seed " + seed + ": " + e.getMessage());
             }
         }
-        assertEquals(0, failures.size(), () -> failures.subList(0, Math.min(5, failures.size())).toString());
+        assertEquals(0, failures.size(), () -> failures.subList(0, Math.min(5, failures.size()))
+                .toString());
     }
 }

@@ -58,7 +58,8 @@ final class RandomLayouts {
                 default -> brokers.add(sized);
             }
         }
-        return new Layout(brokers, layout.partitions().stream().map(this::lagging).toList());
+        return new Layout(
+                brokers, layout.partitions().stream().map(this::lagging).toList());
     }
 
     /** One broker of a healthy cluster leaves. */

@@ -1,15 +1,15 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 
 /** What no plan may do, whatever the cluster is like. */
 final class Rules {
@@ -53,8 +53,10 @@ final class Rules {
             BrokerState broker = brokers.get(id);
             assertTrue(broker.up() && !broker.cordoned() && !broker.leaving(), () -> move + " adds " + broker);
             // No space that another move frees is counted, because that move may come last.
-            long used = broker.totalBytes() - broker.freeBytes() + incoming.merge(id, Layouts.size(partition), Long::sum);
-            assertTrue(!broker.diskIsKnown() || used * 100 <= broker.totalBytes() * 80, () -> move + " fills " + broker);
+            long used =
+                    broker.totalBytes() - broker.freeBytes() + incoming.merge(id, Layouts.size(partition), Long::sum);
+            assertTrue(
+                    !broker.diskIsKnown() || used * 100 <= broker.totalBytes() * 80, () -> move + " fills " + broker);
         }
     }
 
@@ -73,7 +75,8 @@ final class Rules {
     }
 
     private void checkRacks(Move move) {
-        if (move.before().size() == move.after().size() && move.before().stream().noneMatch(this::isLeaving)) {
+        if (move.before().size() == move.after().size()
+                && move.before().stream().noneMatch(this::isLeaving)) {
             assertTrue(racks(move.after()) >= racks(move.before()), () -> move + " gives up a rack");
         }
     }
@@ -90,7 +93,8 @@ final class Rules {
         for (Plan.Load load : loads) {
             int id = load.broker();
             assertEquals(
-                    new Plan.Load(id, Layouts.replicas(layout, id), Layouts.leaders(layout, id), Layouts.bytes(layout, id)),
+                    new Plan.Load(
+                            id, Layouts.replicas(layout, id), Layouts.leaders(layout, id), Layouts.bytes(layout, id)),
                     load);
         }
     }

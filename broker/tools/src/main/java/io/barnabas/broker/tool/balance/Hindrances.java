@@ -42,9 +42,8 @@ final class Hindrances {
         for (var move : unfinished) {
             var own = gains.compute(Look.id(move), (id, was) -> next(was, look.bytesLeft(move), look));
             if (look.timeMs() - own.timeMs() >= stuckMs) {
-                fault(move, look)
-                        .ifPresent(reason -> stuck.computeIfAbsent(reason, key -> new ArrayList<>())
-                                .add(move));
+                fault(move, look).ifPresent(reason -> stuck.computeIfAbsent(reason, key -> new ArrayList<>())
+                        .add(move));
             }
         }
         var slow = "the new replicas do not catch up";
@@ -67,7 +66,11 @@ final class Hindrances {
         long left = unfinished.stream().mapToLong(look::bytesLeft).sum();
         long longAgo = look.timeMs() - ((long) SLOWNESS_FACTOR * stuckMs);
         ofAll.add(new Gain(left, look.timeMs()));
-        while (ofAll.stream().skip(1).findFirst().filter(next -> next.timeMs() <= longAgo).isPresent()) {
+        while (ofAll.stream()
+                .skip(1)
+                .findFirst()
+                .filter(next -> next.timeMs() <= longAgo)
+                .isPresent()) {
             ofAll.removeFirst();
         }
         return ofAll.getFirst().timeMs() <= longAgo && left >= ofAll.getFirst().bytesLeft();

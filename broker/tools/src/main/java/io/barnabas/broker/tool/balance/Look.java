@@ -25,7 +25,8 @@ record Look(long timeMs, Map<TopicPartition, Replicas> partitions, Map<Integer, 
 
     static Look at(Client client, List<Move> moves) {
         var ids = moves.stream().map(Look::id).collect(Collectors.toSet());
-        var metadata = client.metadata(moves.stream().map(Move::topic).distinct().toList(), false);
+        var metadata =
+                client.metadata(moves.stream().map(Move::topic).distinct().toList(), false);
         var partitions = partitions(metadata);
         partitions.keySet().retainAll(ids);
         var running = metadata.brokers().stream().map(broker -> broker.nodeId()).toList();
@@ -86,7 +87,9 @@ record Look(long timeMs, Map<TopicPartition, Replicas> partitions, Map<Integer, 
     }
 
     long bytesLeft(Move move) {
-        return awaited(move).stream().mapToLong(broker -> bytesLeft(move, broker)).sum();
+        return awaited(move).stream()
+                .mapToLong(broker -> bytesLeft(move, broker))
+                .sum();
     }
 
     long bytesCopied(Move move) {

@@ -97,7 +97,8 @@ final class Moves {
         for (var portion : Portions.of(plan.moves(), pace)) {
             awaitOthers();
             var look = retries.get(() -> Look.at(client, portion));
-            var possible = portion.stream().filter(move -> isPossible(move, look)).toList();
+            var possible =
+                    portion.stream().filter(move -> isPossible(move, look)).toList();
             tally.begin(portion);
             if (possible.isEmpty()) {
                 continue;
@@ -122,11 +123,14 @@ final class Moves {
         Set<Move> begun = new LinkedHashSet<>();
         claim.change(() -> {
             var ongoing = reassignments.list();
-            var now = Look.partitions(client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
+            var now = Look.partitions(
+                    client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
             Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
             for (var move : moves) {
                 var id = Look.id(move);
-                if (!ongoing.containsKey(id) && now.containsKey(id) && now.get(id).all().equals(move.before())) {
+                if (!ongoing.containsKey(id)
+                        && now.containsKey(id)
+                        && now.get(id).all().equals(move.before())) {
                     targets.put(id, move.after());
                     begun.add(move);
                 }
@@ -183,7 +187,8 @@ final class Moves {
     private static boolean isCatchingUp(Move move, Look look) {
         return look.leader(move) >= 0
                 && look.awaited(move).stream()
-                        .anyMatch(id -> move.added().contains(id) && look.brokers().containsKey(id));
+                        .anyMatch(id ->
+                                move.added().contains(id) && look.brokers().containsKey(id));
     }
 
     private void adjustRate(long used) {
@@ -216,7 +221,8 @@ final class Moves {
     private void restoreOrder(List<Move> moves) {
         claim.change(() -> {
             var ongoing = reassignments.list();
-            var now = Look.partitions(client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
+            var now = Look.partitions(
+                    client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
             Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
             for (var move : moves) {
                 var id = Look.id(move);

@@ -73,8 +73,9 @@ record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier,
     /** Entries with semicolons between them. Neither names of topics nor the noted values can contain one. */
     String text() {
         var entries = new TreeSet<String>();
-        earlier.forEach((setting, value) -> entries.add((setting.isOfTopic() ? "topic " : "broker ") + setting.name()
-                + " " + setting.key() + value.map(" "::concat).map(text -> text + "|").orElse("")));
+        earlier.forEach((setting, value) ->
+                entries.add((setting.isOfTopic() ? "topic " : "broker ") + setting.name() + " " + setting.key()
+                        + value.map(" "::concat).map(text -> text + "|").orElse("")));
         moves.forEach(move -> entries.add(
                 "move " + move.topic() + " " + move.index() + " " + ids(move.before()) + " " + ids(move.after())));
         return "by " + timeMs + " " + command

@@ -35,8 +35,7 @@ final class Report {
 
     /** Shows a plan, with the configs that change after it, and the number of reassignments that it waits for. */
     void plan(Plan plan, Map<Setting, String> settings, int underWay, long rate) {
-        var brokers =
-                new Table("broker", "replicas", "replicasAfter", "leaders", "leadersAfter", "size", "sizeAfter");
+        var brokers = new Table("broker", "replicas", "replicasAfter", "leaders", "leadersAfter", "size", "sizeAfter");
         Map<Integer, Plan.Load> afterwards = new HashMap<>();
         plan.after().forEach(load -> afterwards.put(load.broker(), load));
         for (var before : plan.before()) {
@@ -54,7 +53,12 @@ final class Report {
         plan.moves().stream()
                 .limit(json ? Long.MAX_VALUE : LISTED)
                 .forEach(move -> moves.row(
-                        move.topic(), move.index(), move.before(), move.after(), new Size(move.bytes()), move.reason()));
+                        move.topic(),
+                        move.index(),
+                        move.before(),
+                        move.after(),
+                        new Size(move.bytes()),
+                        move.reason()));
         var configs = new Table("topic", "key", "value");
         settings.forEach((setting, value) -> configs.row(setting.name(), setting.key(), value));
         if (json) {
@@ -145,7 +149,9 @@ final class Report {
 
     private static String time(long seconds) {
         long minutes = (seconds + 59) / 60;
-        return seconds < 100 ? seconds + " s" : minutes < 100 ? minutes + " min" : (minutes / 60) + " h " + (minutes % 60) + " min";
+        return seconds < 100
+                ? seconds + " s"
+                : minutes < 100 ? minutes + " min" : (minutes / 60) + " h " + (minutes % 60) + " min";
     }
 
     void notice(String sentence) {

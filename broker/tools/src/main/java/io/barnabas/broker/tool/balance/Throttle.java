@@ -76,7 +76,8 @@ final class Throttle {
                 continue;
             }
             try {
-                var settings = RATES.stream().map(key -> Setting.ofBroker(broker, key)).toList();
+                var settings =
+                        RATES.stream().map(key -> Setting.ofBroker(broker, key)).toList();
                 var own = own(settings, configs.read(settings));
                 own.values().removeIf(Optional::isEmpty);
                 if (!own.isEmpty()) {
@@ -160,7 +161,8 @@ final class Throttle {
             var setting = Setting.ofTopic(move.topic(), MIN_IN_SYNC);
             if (!move.added().isEmpty()
                     && values.containsKey(setting)
-                    && Integer.parseInt(values.get(setting).text()) > move.before().size()) {
+                    && Integer.parseInt(values.get(setting).text())
+                            > move.before().size()) {
                 lowest.merge(setting, move.before().size(), Math::min);
             }
         }

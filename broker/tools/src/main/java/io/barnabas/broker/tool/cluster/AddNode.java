@@ -94,8 +94,8 @@ final class AddNode {
         }
         List<Integer> promoted =
                 isFixed ? List.of() : LocalVoters.toPromote(members.voters().keySet(), candidates);
-        boolean becomesThree = (!exists || cluster.joining().contains(id))
-                && cluster.nodes().size() + (exists ? 0 : 1) == REPLICAS;
+        boolean becomesThree =
+                (!exists || cluster.joining().contains(id)) && cluster.nodes().size() + (exists ? 0 : 1) == REPLICAS;
         boolean raisesDefaults = becomesThree && !withOneReplica().isEmpty();
         report.plan(
                 "Add node " + id + " to the cluster in " + cluster.home() + ":",

@@ -36,7 +36,8 @@ public final class Joining {
      *
      * @param isFormatted whether all directories of the node are formatted, so that a running node may be this one
      */
-    public String clusterId(String servers, Optional<String> clientFile, boolean isFormatted, Consumer<String> notices) {
+    public String clusterId(
+            String servers, Optional<String> clientFile, boolean isFormatted, Consumer<String> notices) {
         try {
             var name = clientFile.or(() ->
                     Optional.ofNullable(System.getenv(ClientFile.VARIABLE)).filter(value -> !value.isEmpty()));
@@ -62,7 +63,9 @@ public final class Joining {
             }
         } catch (ApiException e) {
             throw new Refusal(e.getMessage()
-                    + MissingRight.explain(e.error(), List.of()).map("\n"::concat).orElse(""));
+                    + MissingRight.explain(e.error(), List.of())
+                            .map("\n"::concat)
+                            .orElse(""));
         } catch (IOException | IllegalArgumentException e) {
             throw new Refusal(e.getMessage());
         } catch (InterruptedException e) {
@@ -79,9 +82,12 @@ public final class Joining {
             for (var partition : topic.partitions()) {
                 if (partition.replicaNodes().contains(id)
                         && partition.isrNodes().stream().noneMatch(other -> other != id && members.isUnfenced(other))) {
-                    throw new Refusal("Node " + id + " is down, and no running broker has all records of " + topic.name()
-                            + "-" + partition.partitionIndex() + ". Choose another node.id. If its disk is lost for good,"
-                            + " format with --cluster-id " + members.clusterId() + " --no-initial-controllers instead.");
+                    throw new Refusal(
+                            "Node " + id + " is down, and no running broker has all records of " + topic.name()
+                                    + "-" + partition.partitionIndex()
+                                    + ". Choose another node.id. If its disk is lost for good,"
+                                    + " format with --cluster-id " + members.clusterId()
+                                    + " --no-initial-controllers instead.");
                 }
             }
         }
@@ -93,7 +99,8 @@ public final class Joining {
         var configured =
                 config.quorumVoters().stream().map(QuorumVoter::id).sorted().toList();
         if (config.isController() && !configured.isEmpty() && !configured.equals(voters)) {
-            throw new Refusal("controller.quorum.voters names the voters " + Report.ids(configured) + ", but the cluster"
+            throw new Refusal("controller.quorum.voters names the voters " + Report.ids(configured)
+                    + ", but the cluster"
                     + " has " + Report.ids(voters) + ". Replace this key by " + LocalVoters.SERVERS + " with the"
                     + " addresses of the cluster's controllers.");
         }
@@ -123,7 +130,8 @@ public final class Joining {
     public void done(String clusterId) {
         report.tell(
                 "formatted",
-                "Node " + config.nodeId() + " is formatted for the cluster " + clusterId + ", and joins it when it starts.",
+                "Node " + config.nodeId() + " is formatted for the cluster " + clusterId
+                        + ", and joins it when it starts.",
                 Map.of("node", config.nodeId(), "clusterId", clusterId));
     }
 }

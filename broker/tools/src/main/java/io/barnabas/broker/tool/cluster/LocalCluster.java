@@ -73,7 +73,8 @@ record LocalCluster(Path home) {
     void format(List<NodePorts> ports, List<String> configurations) throws IOException {
         var clusterId = Uuid.random().toString();
         var voters = IntStream.rangeClosed(1, ports.size())
-                .mapToObj(id -> new QuorumVoter(id, "127.0.0.1", ports.get(id - 1).controller()))
+                .mapToObj(
+                        id -> new QuorumVoter(id, "127.0.0.1", ports.get(id - 1).controller()))
                 .toList();
         for (int id = 1; id <= ports.size(); id++) {
             DirectoryIdentity.format(directory(id), clusterId, id, Uuid.random());

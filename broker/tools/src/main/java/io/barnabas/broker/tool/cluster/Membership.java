@@ -60,7 +60,8 @@ record Membership(Client client) {
                 .forEach(voter -> voters.put(
                         voter.replicaId(), new Members.Voter(voter.replicaDirectoryId(), voter.lastFetchTimestamp())));
         if (!voters.containsKey(quorum.leaderId())) {
-            throw new ApiException(ErrorCode.NOT_CONTROLLER, "The active controller has no vote, and is stepping down.");
+            throw new ApiException(
+                    ErrorCode.NOT_CONTROLLER, "The active controller has no vote, and is stepping down.");
         }
 
         DescribeClusterResponse cluster = client.ask(new DescribeClusterRequest()
@@ -98,8 +99,7 @@ record Membership(Client client) {
 
     private boolean answers(int broker) {
         try {
-            return !client.askAll(Map.of(broker, new DescribeClusterRequest()))
-                    .isEmpty();
+            return !client.askAll(Map.of(broker, new DescribeClusterRequest())).isEmpty();
         } catch (ApiException silent) {
             return false;
         }

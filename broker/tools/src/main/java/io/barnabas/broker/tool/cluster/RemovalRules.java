@@ -49,7 +49,8 @@ final class RemovalRules {
      * @param minInsync the cluster's {@code min.insync.replicas}
      */
     static Optional<String> ofReplicas(int id, Layout layout, int defaultReplicas, int minInsync) {
-        var others = layout.brokers().stream().filter(broker -> broker.id() != id).toList();
+        var others =
+                layout.brokers().stream().filter(broker -> broker.id() != id).toList();
         var up = others.stream().filter(BrokerState::up).map(BrokerState::id).toList();
         if (up.isEmpty()) {
             return Optional.of("no other broker is running.");
@@ -66,11 +67,11 @@ final class RemovalRules {
         }
         for (var partition : own) {
             long places = others.stream()
-                    .filter(broker ->
-                            partition.replicas().contains(broker.id()) || (broker.up() && !broker.cordoned()))
+                    .filter(broker -> partition.replicas().contains(broker.id()) || (broker.up() && !broker.cordoned()))
                     .count();
             if (places < partition.replicas().size()) {
-                return Optional.of(name(partition) + " has " + partition.replicas().size() + " replicas, and the other"
+                return Optional.of(name(partition) + " has "
+                        + partition.replicas().size() + " replicas, and the other"
                         + " brokers can hold only " + places + ". Add a node, or lower the number with \"barnabas topic"
                         + " replicate\".");
             }

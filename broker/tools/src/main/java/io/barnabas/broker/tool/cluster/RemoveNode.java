@@ -49,7 +49,8 @@ final class RemoveNode {
         configs = new ConfigAdmin(call.client());
         // Also if the user has named it by an address, or "cluster start" would bring the node back.
         var clusterId = membership.read().clusterId();
-        folder = call.target().local().or(() -> Optional.of(call.folder()).filter(here -> here.clusterId().equals(Optional.of(clusterId))));
+        folder = call.target().local().or(() -> Optional.of(call.folder())
+                .filter(here -> here.clusterId().equals(Optional.of(clusterId))));
         folder.ifPresent(cluster -> cluster.nodes().forEach(cluster::needOwnData));
         home = folder.filter(cluster -> cluster.nodes().contains(id));
     }

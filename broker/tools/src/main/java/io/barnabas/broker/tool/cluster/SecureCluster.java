@@ -33,7 +33,9 @@ record SecureCluster(LocalCluster cluster) {
     private static final String SUPER_USERS = "super.users";
 
     static boolean exists(LocalCluster cluster) {
-        return !cluster.settings(cluster.nodes().get(0)).text("authorizer.class.name").isEmpty();
+        return !cluster.settings(cluster.nodes().get(0))
+                .text("authorizer.class.name")
+                .isEmpty();
     }
 
     private Path secrets() {

@@ -60,7 +60,8 @@ final class CompletionCommand {
         line(script, "  case \"$COMP_CWORD ${COMP_WORDS[1]} ${COMP_WORDS[2]}\" in");
         line(script, "    \"1 \"*) choices=\"" + String.join(" ", first) + "\" ;;");
         choices(script, "\"2 cluster \"*", ClusterTool.actions());
-        ClusterTool.actions().forEach(action -> choices(script, "*\" cluster " + action + "\"", ClusterTool.options(action)));
+        ClusterTool.actions()
+                .forEach(action -> choices(script, "*\" cluster " + action + "\"", ClusterTool.options(action)));
         choices(script, "*\" format \"*", OF_FORMAT);
         for (var family : Commands.FAMILIES) {
             var commands = Commands.family(family);

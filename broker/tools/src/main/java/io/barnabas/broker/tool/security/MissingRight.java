@@ -50,7 +50,12 @@ public final class MissingRight {
         define(onAll("DESCRIBE and DESCRIBE_CONFIGS"), "acl check");
         define(onAll("ALTER"), "user add", "user password", "user remove", "acl allow", "acl deny", "acl remove");
         define(onAll("ALTER"), "kafka-acls --add", "kafka-acls --remove", "bootstrap-controller");
-        define(onAll("ALTER"), "cluster add", "cluster upgrade", "kafka-cluster unregister", "kafka-cluster unregister-controller");
+        define(
+                onAll("ALTER"),
+                "cluster add",
+                "cluster upgrade",
+                "kafka-cluster unregister",
+                "kafka-cluster unregister-controller");
         define(onAll("ALTER"), "kafka-metadata-quorum add-controller", "kafka-metadata-quorum remove-controller");
     }
 

@@ -143,13 +143,18 @@ class MoveRulesTest {
         var portions = Portions.of(moves, new Pace(1, 1, 1, 1, 1, 7, 100));
         for (var portion : portions) {
             assertTrue(!portion.isEmpty() && portion.size() <= 7);
-            for (var toOne : portion.stream().collect(Collectors.groupingBy(Move::added)).values()) {
-                assertTrue(toOne.size() == 1 || toOne.stream().mapToLong(Move::bytes).sum() <= 100);
+            for (var toOne :
+                    portion.stream().collect(Collectors.groupingBy(Move::added)).values()) {
+                assertTrue(toOne.size() == 1
+                        || toOne.stream().mapToLong(Move::bytes).sum() <= 100);
             }
         }
         assertEquals(
                 moves,
-                portions.stream().flatMap(List::stream).sorted(Comparator.comparing(Move::index)).toList());
+                portions.stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparing(Move::index))
+                        .toList());
     }
 
     @Test
@@ -157,9 +162,12 @@ class MoveRulesTest {
         var rate = Setting.ofAllBrokers(Throttle.RATES.get(0));
         var note = Note.empty("cluster remove 4")
                 .with(Map.of(
-                        rate, Optional.empty(),
-                        Setting.ofBroker(2, Throttle.RATES.get(1)), Optional.of(" 5 "),
-                        Setting.ofTopic("t", Throttle.LEADERS), Optional.of("")))
+                        rate,
+                        Optional.empty(),
+                        Setting.ofBroker(2, Throttle.RATES.get(1)),
+                        Optional.of(" 5 "),
+                        Setting.ofTopic("t", Throttle.LEADERS),
+                        Optional.of("")))
                 .with(Map.of(rate, Optional.of("ours")))
                 .withMoves(List.of(new Move("t", 3, List.of(1, 2), List.of(2, 3), 0, "")));
         assertEquals(Optional.empty(), note.earlier().get(rate));

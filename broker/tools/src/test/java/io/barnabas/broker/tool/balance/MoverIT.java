@@ -195,7 +195,9 @@ class MoverIT {
         var after = List.of(target);
         var job = new Job("test", Set.of(), layout -> {
             var moves = layout.partitions().stream()
-                    .filter(p -> p.topic().equals(name) && p.index() == 0 && !p.replicas().equals(after))
+                    .filter(p -> p.topic().equals(name)
+                            && p.index() == 0
+                            && !p.replicas().equals(after))
                     .map(p -> new Move(name, 0, p.replicas(), after, p.bytes(), "A test."))
                     .toList();
             return new Plan(moves, List.of(), List.of(), List.of());
@@ -208,7 +210,8 @@ class MoverIT {
     }
 
     private static List<Look.Replicas> partitions(String name) {
-        return List.copyOf(Look.partitions(client.metadata(List.of(name), false)).values());
+        return List.copyOf(
+                Look.partitions(client.metadata(List.of(name), false)).values());
     }
 
     private void assertReplicas(Integer... expected) {
@@ -432,9 +435,10 @@ class MoverIT {
             eventually(Set.of(replicas), () -> Stream.concat(partitions(state).stream(), partitions(topic).stream())
                     .map(partition -> partition.inSync().size())
                     .collect(Collectors.toSet()));
-            eventually(
-                    Integer.toString(replicas - 1),
-                    () -> new OwnConfigs(client).read(List.of(minimum)).get(minimum).text());
+            eventually(Integer.toString(replicas - 1), () -> new OwnConfigs(client)
+                    .read(List.of(minimum))
+                    .get(minimum)
+                    .text());
         }
     }
 

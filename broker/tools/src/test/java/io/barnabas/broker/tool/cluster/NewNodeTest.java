@@ -53,7 +53,8 @@ class NewNodeTest {
         assertEquals(cluster.directory(4), config(4).metadataLogDir());
         assertEquals("id", DirectoryIdentity.clusterId(DirectoryIdentity.read(cluster.directory(4))));
         assertEquals(Map.of(), MetadataVoter.voters(config(4)));
-        assertEquals(List.of(1, 2, 3), List.copyOf(MetadataVoter.voters(config(2)).keySet()));
+        assertEquals(
+                List.of(1, 2, 3), List.copyOf(MetadataVoter.voters(config(2)).keySet()));
         assertEquals(4, config(2).quorumBootstrapServers().size());
         assertTrue(Files.readString(cluster.file(1), ISO_8859_1).endsWith(ofUser));
         assertEquals(permissions, Files.getPosixFilePermissions(cluster.file(4)));

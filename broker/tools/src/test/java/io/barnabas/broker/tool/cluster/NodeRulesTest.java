@@ -60,8 +60,7 @@ class NodeRulesTest {
         assertEquals(Optional.empty(), RemovalRules.ofQuorum(3, three, Set.of(1, 2), List.of()));
         assertSays("these do not: 2.", RemovalRules.ofQuorum(3, three, Set.of(1), List.of()));
         assertEquals(Optional.empty(), RemovalRules.ofQuorum(3, three, Set.of(1), List.of(4)));
-        assertSays(
-                "only voter", RemovalRules.ofQuorum(1, members(false, List.of(1), List.of()), Set.of(), List.of()));
+        assertSays("only voter", RemovalRules.ofQuorum(1, members(false, List.of(1), List.of()), Set.of(), List.of()));
         var fixed = members(true, ALL, List.of());
         assertSays("controller.quorum.voters fixes", RemovalRules.ofQuorum(3, fixed, Set.of(1, 2), List.of()));
         assertEquals(Optional.empty(), RemovalRules.ofQuorum(4, fixed, Set.of(1, 2), List.of()));
