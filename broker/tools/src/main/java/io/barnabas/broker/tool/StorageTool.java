@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool;
 
+import io.barnabas.broker.tool.cluster.LocalNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -238,7 +239,7 @@ public final class StorageTool {
         var owner = DataOwner.of(config);
         try {
             if (empty.contains(config.metadataLogDir())) {
-                writeVoters(arguments, config, Map.of());
+                writeVoters(config, false, Map.of());
             }
             empty.forEach(dir -> writeIdentity(dir, clusterId, config.nodeId(), Uuid.random()));
         } finally {
@@ -264,7 +265,12 @@ public final class StorageTool {
             throw new Refusal("The cluster id must not be empty. `kafka-storage.sh random-uuid` prints a new one.");
         }
         var config = config(arguments);
-        checkQuorumOptions(arguments, config);
+        var local = LocalNode.of(Path.of(required(arguments, "config", "c")), config.nodeId());
+        checkQuorumOptions(arguments, config, local);
+        boolean isStandalone = arguments.has("standalone")
+                || (local == LocalNode.THE_ONLY_ONE
+                        && !arguments.has("initial-controllers")
+                        && !arguments.has("no-initial-controllers"));
         var features = features(arguments);
         var users = users(arguments, features);
         var initial = arguments.last("initial-controllers").map(StorageTool::initialControllers);
@@ -290,7 +296,7 @@ public final class StorageTool {
         var owner = DataOwner.of(config);
         try {
             if (empty.contains(config.metadataLogDir())) {
-                writeVoters(arguments, config, initial.orElse(Map.of()));
+                writeVoters(config, isStandalone, initial.orElse(Map.of()));
                 writeFeatures(config, features);
                 writeUsers(config, users);
             }
@@ -330,7 +336,7 @@ public final class StorageTool {
         }
     }
 
-    private static void checkQuorumOptions(Parsed arguments, BrokerConfig config) {
+    private static void checkQuorumOptions(Parsed arguments, BrokerConfig config, LocalNode local) {
         var standalone = arguments.has("standalone");
         var initial = arguments.has("initial-controllers");
         var none = arguments.has("no-initial-controllers");
@@ -348,7 +354,7 @@ public final class StorageTool {
         if (standalone && !config.isController()) {
             throw new Refusal("You can only use --standalone on a controller.");
         }
-        if (config.isController() && !standalone && !initial && !none) {
+        if (config.isController() && !standalone && !initial && !none && local == LocalNode.NONE) {
             throw new Refusal("Because controller.quorum.voters is not set on this controller, you must specify one of"
                     + " the following: --standalone, --initial-controllers, or --no-initial-controllers. To join an"
                     + " existing cluster, also after its disk was replaced, a node needs --no-initial-controllers.");
@@ -383,8 +389,8 @@ public final class StorageTool {
     }
 
     /** Writes the file with the initial voters, unless this node is the only one. */
-    private static void writeVoters(Parsed arguments, BrokerConfig config, Map<QuorumVoter, Uuid> controllers) {
-        if (!config.isController() || !config.quorumVoters().isEmpty() || arguments.has("standalone")) {
+    private static void writeVoters(BrokerConfig config, boolean isStandalone, Map<QuorumVoter, Uuid> controllers) {
+        if (!config.isController() || !config.quorumVoters().isEmpty() || isStandalone) {
             return;
         }
         try {

@@ -100,6 +100,24 @@ class StorageToolTest {
         assertEquals(0, run("format", "-t", "x", "-c", fixed, "-g").code());
     }
 
+    /** The manual of 9ded2140 replaces a disk in this way. */
+    @Test
+    void aNodeOfALocalClusterNeedsNoOptionForItsControllers() throws IOException {
+        var own = Path.of(config("controller.quorum.bootstrap.servers=localhost:9093"));
+        var file = Files.copy(own, dir.resolve("node-1.properties"));
+        var voters = dir.resolve("a").resolve("__cluster_metadata-1").resolve("voters");
+        assertEquals(1, run("format", "-t", "x", "-c", file.toString()).code());
+
+        Files.writeString(file, "# Node 1, made by \"barnabas cluster start\".\n" + Files.readString(own));
+        assertEquals(0, run("format", "-t", "x", "-c", file.toString()).code());
+        assertTrue(Files.notExists(voters), "the only node founds the quorum");
+
+        Files.delete(dir.resolve("a").resolve("meta.properties"));
+        Files.writeString(file, Files.readString(file).replace("localhost:9093", "localhost:9093,other:9093"));
+        assertEquals(0, run("format", "-g", "-t", "x", "-c", file.toString()).code());
+        assertEquals("", Files.readString(voters));
+    }
+
     /** Checks the file with the initial voters. It is empty if the node joins an existing quorum. */
     @Test
     void severalInitialControllersOrNone() throws IOException {
