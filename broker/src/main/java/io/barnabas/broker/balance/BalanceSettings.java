@@ -58,7 +58,7 @@ record BalanceSettings(
     }
 
     static boolean mayChangeWith(MetadataChange change) {
-        return change.before() == MetadataImage.EMPTY
+        return MetadataImage.EMPTY.equals(change.before())
                 || !change.configs(ResourceType.BROKER).isEmpty();
     }
 

@@ -36,7 +36,7 @@ final class Disks {
         long freeBytes = Math.max(0, Math.min(fullest.freeBytes(), fullest.totalBytes()));
         var disk = new Disk(freeBytes, fullest.totalBytes(), new HashMap<>(), new HashMap<>());
         for (var directory : report.logDirs()) {
-            var sizes = directory == fullest ? disk.inside() : disk.outside();
+            var sizes = directory.equals(fullest) ? disk.inside() : disk.outside();
             for (var topic : directory.topics()) {
                 for (var replica : topic.replicas()) {
                     sizes.put(new TopicPartition(topic.name(), replica.partition()), Math.max(0, replica.sizeBytes()));

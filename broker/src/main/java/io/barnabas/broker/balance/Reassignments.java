@@ -52,6 +52,7 @@ final class Reassignments {
         return topic == null ? null : topic.partition(name.partition());
     }
 
+    @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
     News observe(TopicsImage next, long pauseMs, long nowMs) {
         chosenMs.values().removeIf(ms -> nowMs - ms >= pauseMs);
         cancelledMs.values().removeIf(ms -> nowMs - ms >= pauseMs);
@@ -90,6 +91,7 @@ final class Reassignments {
     }
 
     /** Returns whether somebody else has changed the replicas of a partition. */
+    @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
     private boolean compare(TopicsImage next, long nowMs) {
         boolean othersChanged = false;
         underWay.clear();

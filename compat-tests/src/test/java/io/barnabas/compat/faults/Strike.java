@@ -20,7 +20,8 @@ record Strike(NodeFault fault, Target target, Set<Integer> victims, int leader) 
             IntStream.rangeClosed(1, Nodes.COUNT).boxed().toList();
 
     static Strike next(Random random) {
-        var fault = NodeFault.values()[random.nextInt(NodeFault.values().length)];
+        var faults = List.of(NodeFault.values());
+        var fault = faults.get(random.nextInt(faults.size()));
         var candidates = new ArrayList<>(ALL);
         candidates.removeIf(id -> id == SURVIVOR && DEADLY.contains(fault));
         Collections.shuffle(candidates, random);

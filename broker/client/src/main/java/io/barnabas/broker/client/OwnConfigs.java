@@ -125,6 +125,7 @@ public final class OwnConfigs {
         });
     }
 
+    @SuppressWarnings("TypeParameterUnusedInFormals") // The caller knows the response of its request.
     private <R extends ApiMessage> R ask(Optional<Integer> broker, ApiMessage request) {
         return broker.isPresent() ? client.ask(broker.get(), request) : client.ask(request);
     }

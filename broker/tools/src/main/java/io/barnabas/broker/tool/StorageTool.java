@@ -1,6 +1,5 @@
 package io.barnabas.broker.tool;
 
-import io.barnabas.broker.tool.cluster.LocalNode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -22,6 +21,7 @@ import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.cluster.Joining;
+import io.barnabas.broker.tool.cluster.LocalNode;
 import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.broker.tool.terminal.Subcommands;
 import io.barnabas.broker.tool.terminal.Subcommands.Mistake;

@@ -18,7 +18,8 @@ public enum LocalNode {
     public static LocalNode of(Path file, int id) {
         var cluster = new LocalCluster(file.toAbsolutePath().getParent());
         try {
-            if (!Files.isSameFile(file, cluster.file(id)) || !Files.readString(file).contains(MARK)) {
+            if (!Files.isSameFile(file, cluster.file(id))
+                    || !Files.readString(file).contains(MARK)) {
                 return NONE;
             }
         } catch (IOException anotherFile) {

@@ -36,8 +36,13 @@ class NewNodeTest {
 
     @Test
     void aNewNodeHasItsOwnPortsAndDataAndFoundsNoQuorum() throws Exception {
-        var ofUser = "# caf\u00e9 \\\nnum.partitions = 7\nlisteners : PLAINTEXT://127.0.0.1:9092,\\\n"
-                + "  CONTROLLER://127.0.0.1:9095\nmetadata.log.dir=/elsewhere\n";
+        var ofUser = """
+                # caf\u00e9 \\
+                num.partitions = 7
+                listeners : PLAINTEXT://127.0.0.1:9092,\\
+                  CONTROLLER://127.0.0.1:9095
+                metadata.log.dir=/elsewhere
+                """;
         Files.writeString(cluster.file(1), ofUser, ISO_8859_1, StandardOpenOption.APPEND);
         var permissions = PosixFilePermissions.fromString("rw-r-----");
         Files.setPosixFilePermissions(cluster.file(1), permissions);
