@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.balance;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,15 +43,23 @@ final class Board {
             }
         }
         Map<String, Integer> racks = new HashMap<>();
+        Map<String, BitSet> rackMates = new HashMap<>();
         Map<Integer, Host> hostsById = new HashMap<>();
         for (BrokerState broker : all.values()) {
             racks.putIfAbsent(broker.rack(), racks.size());
+            BitSet mates = rackMates.computeIfAbsent(broker.rack(), unused -> new BitSet());
+            mates.set(hosts.size());
             Host host = new Host(
-                    hosts.size(), racks.get(broker.rack()), broker, registered.containsKey(broker.id()), limits);
+                    hosts.size(), racks.get(broker.rack()), mates, broker, registered.containsKey(broker.id()), limits);
             hosts.add(host);
             hostsById.put(broker.id(), host);
         }
         return hostsById;
+    }
+
+    /** Each goal gets its own, so that a hard one does not starve the next. */
+    Budget newBudget() {
+        return Budget.forCluster(hosts.stream().mapToInt(replicas::total).sum(), hosts.size());
     }
 
     List<Replica> replicasOn(Host host) {

@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.balance;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,6 +23,10 @@ final class ByteSwaps {
     private static final int ANY_TOPIC = -1;
 
     private final Board board;
+    private final Budget budget;
+    /** The replicas that have bytes, the largest first. Lists are dropped when their host changes. */
+    private final Map<Host, List<Replica>> largestFirst = new HashMap<>();
+
     private Tolerance tolerance = BEGIN;
 
     /**
@@ -55,25 +60,44 @@ final class ByteSwaps {
 
     ByteSwaps(Board board) {
         this.board = board;
+        budget = board.newBudget();
     }
 
     /** Swaps until nothing is worth it, and returns whether anything was. */
     boolean run() {
+        largestFirst.clear();
         boolean swapped = false;
-        while (sweep()) {
+        while (round()) {
+            swapped = true;
+        }
+        return swapped;
+    }
+
+    /** A pair that has had its turn seldom finds more soon, so it waits for the next round. */
+    private boolean round() {
+        BitSet triedPairs = new BitSet();
+        boolean swapped = false;
+        while (sweep(triedPairs)) {
             swapped = true;
         }
         return swapped;
     }
 
     /** Lets each host, the fullest first, swap with the emptiest one that it can swap with. */
-    private boolean sweep() {
+    private boolean sweep(BitSet triedPairs) {
         boolean swapped = false;
+        List<Host> emptiestFirst = sorted(Comparator.comparingLong(Host::bytes));
         for (Host full : sorted(Comparator.comparingLong(host -> -host.bytes()))) {
-            for (Host empty : sorted(Comparator.comparingLong(Host::bytes))) {
-                if (tolerance.isExceeded(full, empty) && swapBetween(full, empty)) {
-                    swapped = true;
-                    break;
+            budget.spend(board.hosts.size());
+            for (Host empty : emptiestFirst) {
+                int pair = full.index * board.hosts.size() + empty.index;
+                if (tolerance.isExceeded(full, empty) && !triedPairs.get(pair) && budget.lasts()) {
+                    triedPairs.set(pair);
+                    if (swapBetween(full, empty)) {
+                        swapped = true;
+                        emptiestFirst = sorted(Comparator.comparingLong(Host::bytes));
+                        break;
+                    }
                 }
             }
         }
@@ -86,18 +110,9 @@ final class ByteSwaps {
 
     private boolean swapBetween(Host full, Host empty) {
         Map<Kind, NavigableSet<Offer>> offers = new HashMap<>();
-        int number = 0;
-        for (Replica small : movable(empty, full)) {
-            Offer offer = new Offer(small.size(), number++, small);
-            for (Kind kind : kinds(small, full)) {
-                offers.computeIfAbsent(kind, unused -> new TreeSet<>(Offer.BY_SIZE))
-                        .add(offer);
-            }
-        }
-        List<Replica> largestFirst = offers.isEmpty() ? new ArrayList<>() : movable(full, empty);
-        largestFirst.sort(Comparator.comparingLong(replica -> -replica.size()));
         boolean swapped = false;
-        for (Replica large : largestFirst) {
+        for (Replica large : largestFirst.computeIfAbsent(full, this::sortBySize)) {
+            budget.spend(1);
             if (!tolerance.isExceeded(full, empty)) {
                 break;
             }
@@ -109,6 +124,10 @@ final class ByteSwaps {
                 swapped = true;
             }
         }
+        if (swapped) {
+            largestFirst.remove(full);
+            largestFirst.remove(empty);
+        }
         return swapped;
     }
 
@@ -118,11 +137,14 @@ final class ByteSwaps {
         long gap = full.bytes() - empty.bytes();
         long most = large.size() - tolerance.leastShift(large.size());
         long least = large.size() - tolerance.mostShift(gap);
+        if (most < Math.max(0, least)) {
+            return null;
+        }
         Offer ideal = new Offer(Math.min(most, large.size() - gap / 2), -1, null);
         Offer best = null;
         for (Kind kind : kinds(large, empty)) {
-            NavigableSet<Offer> own = offers.get(kind);
-            if (own == null) {
+            NavigableSet<Offer> own = offers.computeIfAbsent(kind, unused -> offers(kind, empty, full));
+            if (own.isEmpty()) {
                 continue;
             }
             for (NavigableSet<Offer> side :
@@ -151,9 +173,28 @@ final class ByteSwaps {
         return null;
     }
 
-    private List<Replica> movable(Host from, Host to) {
-        List<Replica> replicas = new ArrayList<>(board.replicasOn(from));
-        replicas.removeIf(replica -> replica.draft.state.bytes() < 0 || !replica.canGo(to));
+    private NavigableSet<Offer> offers(Kind kind, Host from, Host to) {
+        Tally tally = board.replicas;
+        List<Piece> pieces = kind.topic == ANY_TOPIC ? tally.pieces(from) : tally.pieces(kind.topic, from);
+        budget.spend(pieces.size());
+        NavigableSet<Offer> offers = new TreeSet<>(Offer.BY_SIZE);
+        for (Piece piece : pieces) {
+            if (piece instanceof Replica replica
+                    && replica.leads() == kind.leads
+                    && (kind.topic != ANY_TOPIC || tally.canSpare(replica, to))
+                    && replica.draft.state.bytes() >= 0
+                    && replica.canGo(to)) {
+                offers.add(new Offer(replica.size(), offers.size(), replica));
+            }
+        }
+        return offers;
+    }
+
+    private List<Replica> sortBySize(Host host) {
+        List<Replica> replicas = new ArrayList<>(board.replicasOn(host));
+        budget.spend(replicas.size());
+        replicas.removeIf(replica -> replica.size() == 0);
+        replicas.sort(Comparator.comparingLong(replica -> -replica.size()));
         return replicas;
     }
 

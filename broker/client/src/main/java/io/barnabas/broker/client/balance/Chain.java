@@ -3,13 +3,14 @@ package io.barnabas.broker.client.balance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Steps that are taken together or not at all. */
 final class Chain {
     private final Tally tally;
     private final List<Step> steps = new ArrayList<>();
 
-    private record Step(Piece piece, Host from, Host to) {
+    record Step(Piece piece, Host from, Host to) {
         boolean isAllowed() {
             return piece.host() == from && piece.canGo(to);
         }
@@ -19,18 +20,18 @@ final class Chain {
         this.tally = tally;
     }
 
-    void add(Piece piece, Host from, Host to) {
-        steps.add(new Step(piece, from, to));
+    void add(Step step) {
+        steps.add(step);
     }
 
     /** Takes the steps if each is allowed in its turn and the cost falls. Otherwise it names a piece to blame. */
-    boolean take(Consumer<Piece> blame) {
-        Tally.Cost before = tally.cost();
+    boolean take(Supplier<Tally.Cost> cost, Consumer<Piece> blame) {
+        Tally.Cost before = cost.get();
         int taken = 0;
         for (; taken < steps.size() && steps.get(taken).isAllowed(); taken++) {
             tally.move(steps.get(taken).piece, steps.get(taken).to);
         }
-        if (taken == steps.size() && tally.cost().isBelow(before)) {
+        if (taken == steps.size() && cost.get().isBelow(before)) {
             return true;
         }
         if (!steps.isEmpty()) {

@@ -1,150 +1,138 @@
 package io.barnabas.broker.client.balance;
 
-import java.util.ArrayDeque;
 import java.util.BitSet;
-import java.util.Deque;
-import java.util.List;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /**
  * Hands pieces from the fullest host to the emptiest that can take one, again and again. This does nearly all the
- * evening, in linear time, and leaves the rest to {@link Cycles}.
+ * evening, and leaves the rest to {@link HostCycles}.
  */
 final class DirectSteps {
-    /** How many pieces are compared for a step. */
-    private static final int CHOICE = 16;
+    private static final int TOTALS = -1;
 
     private final Tally tally;
-    private final ToIntFunction<Host> count;
-    private final Function<Host, List<Piece>> pieces;
-    private final BiPredicate<Host, Host> pairs;
-    private final BiPredicate<Piece, Host> steps;
+    private final Budget budget;
+    private final int group;
+    private final Limit limit;
     private final Giver[] givers;
+    /** By giver: the hosts that can take none of its pieces. */
+    private final BitSet[] refusing;
+    /** By host: its count in the upper half, and its total, which breaks ties, in the lower. */
+    private final long[] fullness;
 
-    /** A host's pieces, which take turns at being looked at, and the hosts that can take none of them. */
-    private record Giver(Deque<Piece> pieces, BitSet refusing) {}
+    private final int[] open;
 
-    private DirectSteps(
-            Tally tally,
-            ToIntFunction<Host> count,
-            Function<Host, List<Piece>> pieces,
-            BiPredicate<Host, Host> pairs,
-            BiPredicate<Piece, Host> steps) {
+    /** Which steps are taken. */
+    enum Limit {
+        ANY,
+        WITHIN_RACKS,
+        /** Those that leave the group of the piece at least as even as it is. */
+        SPARE
+    }
+
+    private DirectSteps(Tally tally, Budget budget, int group, Limit limit) {
         this.tally = tally;
-        this.count = count;
-        this.pieces = pieces;
-        this.pairs = pairs;
-        this.steps = steps;
+        this.budget = budget;
+        this.group = group;
+        this.limit = limit;
         givers = new Giver[tally.hosts()];
+        refusing = new BitSet[tally.hosts()];
+        fullness = new long[tally.hosts()];
+        open = tally.openIndexes().stream().toArray();
+        tally.open.forEach(this::recount);
     }
 
-    /** Evens out each group, and then the totals: first with the pieces that their groups can spare. */
-    static void take(Tally tally) {
-        for (boolean progress = true; progress; ) {
-            progress = false;
-            for (int group = 0; group < tally.groups(); group++) {
-                progress |= forGroup(tally, group).run();
+    static void forGroup(Tally tally, Budget budget, int group, Limit limit) {
+        new DirectSteps(tally, budget, group, limit).run(Integer.MAX_VALUE);
+    }
+
+    /** Returns the number of steps. A host gives only pieces that it had when it first gave. */
+    static int forTotals(Tally tally, Budget budget, Limit limit) {
+        return new DirectSteps(tally, budget, TOTALS, limit).run(Integer.MAX_VALUE);
+    }
+
+    /** Evens out the totals, but gives up and returns false if that takes more steps. */
+    static boolean forTotalsWithin(Tally tally, Budget budget, int steps) {
+        return new DirectSteps(tally, budget, TOTALS, Limit.ANY).run(steps + 1) <= steps;
+    }
+
+    private int run(int maxSteps) {
+        int taken = 0;
+        int least = tally.open.stream().mapToInt(this::count).min().orElse(0);
+        boolean[] done = new boolean[tally.hosts()];
+        while (taken < maxSteps && budget.lasts()) {
+            Host from = fullest(done);
+            if (from == null || count(from) < least + 2) {
+                break;
             }
-        }
-        forTotals(tally, tally::canSpare).run();
-        forTotals(tally, (piece, to) -> true).run();
-    }
-
-    private static DirectSteps forGroup(Tally tally, int group) {
-        return new DirectSteps(
-                tally,
-                host -> tally.count(group, host),
-                host -> tally.cell(group, host).pieces(),
-                // The totals come first: a much fuller host, as in a small rack, would have to give the piece back.
-                (from, to) -> tally.total(to) <= tally.total(from) + tally.total(from) / 10 + 2,
-                (piece, to) -> true);
-    }
-
-    private static DirectSteps forTotals(Tally tally, BiPredicate<Piece, Host> steps) {
-        return new DirectSteps(tally, tally::total, tally::pieces, (from, to) -> true, steps);
-    }
-
-    private boolean run() {
-        boolean progress = false;
-        int least = tally.open.stream().mapToInt(count).min().orElse(0);
-        BitSet done = new BitSet();
-        for (Host from = fullest(done); from != null && count.applyAsInt(from) >= least + 2; from = fullest(done)) {
             if (giveOne(from)) {
-                progress = true;
+                taken++;
             } else {
-                done.set(from.index);
+                done[from.index] = true;
             }
         }
-        return progress;
+        return taken;
     }
 
     private boolean giveOne(Host from) {
-        if (givers[from.index] == null) {
-            givers[from.index] = new Giver(new ArrayDeque<>(pieces.apply(from)), new BitSet());
+        if (refusing[from.index] == null) {
+            refusing[from.index] = new BitSet();
+            if (limit == Limit.WITHIN_RACKS) {
+                refusing[from.index].set(0, tally.hosts());
+                refusing[from.index].andNot(from.rackMates);
+            }
         }
-        Giver giver = givers[from.index];
-        for (Host to = emptiest(from, giver); to != null; to = emptiest(from, giver)) {
-            Piece piece = pick(giver.pieces, from, to);
+        for (Host to = emptiest(from); to != null; to = emptiest(from)) {
+            Piece piece = giver(from).pick(to, limit == Limit.SPARE);
             if (piece != null) {
-                giver.pieces.removeLastOccurrence(piece);
                 tally.move(piece, to);
+                recount(from);
+                recount(to);
                 return true;
             }
-            giver.refusing.set(to.index);
+            refusing[from.index].set(to.index);
+            giver(from).addHopeless(refusing[from.index]);
         }
         return false;
     }
 
-    private Host fullest(BitSet done) {
-        Host best = null;
-        for (Host host : tally.open) {
-            if (!done.get(host.index) && (best == null || fullness(host) > fullness(best))) {
-                best = host;
-            }
+    private Giver giver(Host host) {
+        if (givers[host.index] == null) {
+            givers[host.index] =
+                    new Giver(tally, budget, host, group == TOTALS ? tally.pieces(host) : tally.pieces(group, host));
         }
-        return best;
+        return givers[host.index];
     }
 
-    private Host emptiest(Host from, Giver giver) {
-        int most = count.applyAsInt(from) - 2;
-        Host best = null;
-        for (Host to : tally.open) {
-            if (!giver.refusing.get(to.index)
-                    && count.applyAsInt(to) <= most
-                    && (best == null || fullness(to) < fullness(best))
-                    && pairs.test(from, to)) {
-                best = to;
+    private Host fullest(boolean[] done) {
+        int best = -1;
+        long most = -1;
+        for (int index : open) {
+            if (fullness[index] > most && !done[index]) {
+                best = index;
+                most = fullness[index];
             }
         }
-        return best;
+        return best < 0 ? null : tally.host(best);
     }
 
-    private long fullness(Host host) {
-        return ((long) count.applyAsInt(host) << Integer.SIZE) + tally.total(host);
-    }
-
-    /** Prefers what is best for its group, then what adds no move, then the size that evens out the bytes too. */
-    private Piece pick(Deque<Piece> candidates, Host from, Host to) {
-        long idealSize = (from.bytes() - to.bytes()) / Math.max(2, tally.total(from) - tally.total(to));
-        Piece best = null;
-        long bestRank = Long.MAX_VALUE;
-        for (int left = candidates.size(), found = 0; left > 0 && found < CHOICE; left--) {
-            Piece piece = candidates.removeFirst();
-            candidates.addLast(piece);
-            if (piece.canGo(to) && steps.test(piece, to)) {
-                found++;
-                long rank =
-                        3L * (tally.count(piece.group, to) - tally.count(piece.group, from)) + piece.priceOfStep(to);
-                if (rank < bestRank
-                        || (rank == bestRank
-                                && Math.abs(piece.size() - idealSize) < Math.abs(best.size() - idealSize))) {
-                    best = piece;
-                    bestRank = rank;
-                }
+    private Host emptiest(Host from) {
+        budget.spend(open.length);
+        long below = (count(from) - 1L) << Integer.SIZE;
+        int best = -1;
+        for (int index : open) {
+            if (fullness[index] < below && !refusing[from.index].get(index)) {
+                best = index;
+                below = fullness[index];
             }
         }
-        return best;
+        return best < 0 ? null : tally.host(best);
+    }
+
+    private int count(Host host) {
+        return group == TOTALS ? tally.total(host) : tally.count(group, host);
+    }
+
+    private void recount(Host host) {
+        fullness[host.index] = ((long) count(host) << Integer.SIZE) + tally.total(host);
     }
 }

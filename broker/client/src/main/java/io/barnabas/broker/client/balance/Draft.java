@@ -39,6 +39,15 @@ final class Draft {
         return List.of(replicas);
     }
 
+    int factor() {
+        return replicas.length;
+    }
+
+    /** Returns where a replica would be. Unlike {@link #replicas()} it copies nothing, which matters in searches. */
+    Host host(int replica) {
+        return replicas[replica].host();
+    }
+
     Host leader() {
         return leader;
     }

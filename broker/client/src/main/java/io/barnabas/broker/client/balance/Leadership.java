@@ -1,5 +1,7 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.BitSet;
+
 /** The first place among the replicas of a {@link Draft}. It goes from one of them to another without a copy. */
 final class Leadership extends Piece {
     private final Draft draft;
@@ -17,6 +19,16 @@ final class Leadership extends Piece {
     @Override
     boolean canGo(Host to) {
         return draft.isOn(to) && to != host() && to.open && isLoose();
+    }
+
+    @Override
+    void narrow(BitSet candidates, BitSet result) {
+        result.clear();
+        for (int i = 0; i < draft.factor(); i++) {
+            if (candidates.get(draft.host(i).index)) {
+                result.set(draft.host(i).index);
+            }
+        }
     }
 
     private boolean isLoose() {

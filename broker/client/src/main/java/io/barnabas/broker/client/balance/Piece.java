@@ -1,5 +1,7 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.BitSet;
+
 /** Something that is counted for each broker and can go to another: a replica, or the leadership of a partition. */
 abstract class Piece {
     /** The pieces of a group are spread too, as far as the totals allow it. */
@@ -18,6 +20,9 @@ abstract class Piece {
 
     /** Tells whether the rules allow the step, as things stand. */
     abstract boolean canGo(Host to);
+
+    /** Sets {@code result} to the candidates worth asking {@link #canGo} about. Both hold indexes of hosts. */
+    abstract void narrow(BitSet candidates, BitSet result);
 
     /** Takes the step without a check. Only {@link Tally#move} calls this. */
     abstract void go(Host to);

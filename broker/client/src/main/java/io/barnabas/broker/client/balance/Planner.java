@@ -1,10 +1,13 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Plans reassignments. The same layout gives the same plan, and the layout after a plan gives an empty one, unless its
- * moves have freed disk space or brought replicas in sync that a further plan can use.
+ * moves have freed disk space or brought replicas in sync that a further plan can use, or a search has used up its
+ * {@link Budget}.
  *
  * <p>What counts, the most important first: no replica on a leaving broker, no filling disk, replicas in different
  * racks, even numbers of replicas, the same for each topic, even numbers of leaders, even bytes, few moves.
@@ -23,10 +26,11 @@ public final class Planner {
         DiskRelief.run(board);
         board.drafts.forEach(Draft::takePartInBalance);
         RackSpread.run(board);
-        evenOut(board);
+        Budget forLeaders = board.newBudget();
+        evenOut(board, forLeaders);
         ByteSwaps bytes = new ByteSwaps(board);
-        while (Leaders.trade(board) || bytes.run()) {
-            Leaders.reorder(board);
+        while (Leaders.trade(board, forLeaders) || bytes.run()) {
+            Leaders.reorder(board, forLeaders);
         }
         reportLackOfRoom(board);
         return board.plan();
@@ -68,23 +72,25 @@ public final class Planner {
     /** Outside a balance, only the copies that are planned anyway can go elsewhere. */
     private static void evenOutCopies(Board board) {
         if (board.drafts.stream().anyMatch(Draft::hasCopies)) {
-            evenOut(board);
+            evenOut(board, board.newBudget());
         }
     }
 
-    private static void evenOut(Board board) {
-        Evening.run(board.replicas);
+    private static void evenOut(Board board, Budget forLeaders) {
+        Evening.run(board.replicas, board.newBudget());
         Leaders.restore(board);
-        Leaders.reorder(board);
+        Leaders.reorder(board, forLeaders);
     }
 
     private static void reportLackOfRoom(Board board) {
         Tally tally = board.replicas;
+        long largest = board.drafts.stream().mapToLong(draft -> draft.size).max().orElse(0);
+        Map<Host, List<Replica>> replicas = new HashMap<>();
         for (Host host : tally.open) {
-            if (host.state.diskIsKnown()
+            if (!host.hasRoomFor(largest)
                     && tally.open.stream()
                             .filter(fuller -> tally.total(fuller) >= tally.total(host) + 2)
-                            .flatMap(fuller -> board.replicasOn(fuller).stream())
+                            .flatMap(fuller -> replicas.computeIfAbsent(fuller, board::replicasOn).stream())
                             .anyMatch(replica -> replica.lacksOnlyRoomOn(host))) {
                 board.cannot(host, "Its disk has no room for its share of the replicas.");
             }

@@ -1,5 +1,7 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.BitSet;
+
 /** One replica of a {@link Draft}, with the rules for where it may go. */
 final class Replica extends Piece {
     final Draft draft;
@@ -23,6 +25,19 @@ final class Replica extends Piece {
     @Override
     boolean canGo(Host to) {
         return isLoose() && keepsRacksApart(to) && draft.fitsOn(to);
+    }
+
+    @Override
+    void narrow(BitSet candidates, BitSet result) {
+        result.clear();
+        if (isLoose()) {
+            result.or(candidates);
+            for (int i = 0; i < draft.factor(); i++) {
+                if (!keepsRacksApart(draft.host(i))) {
+                    result.andNot(draft.host(i).rackMates);
+                }
+            }
+        }
     }
 
     boolean lacksOnlyRoomOn(Host to) {

@@ -1,18 +1,25 @@
 package io.barnabas.broker.client.balance;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /** Knows which pieces each host has, in all and of each group, and how uneven that is. */
 final class Tally {
     /** The hosts among which pieces are evened out. */
     final List<Host> open;
 
+    private final List<Host> hosts;
     private final Cell[][] cellsByGroup;
     private final List<List<Cell>> cellsByHost = new ArrayList<>();
+    private final List<Cell> cells = new ArrayList<>();
+    /** The sizes of the cells, by host and group, where searches find them without following references. */
+    private final int[][] counts;
+
+    private final BitSet openIndexes = new BitSet();
     private final int[] totals;
-    private int cells;
     private long hostSquares;
     private long cellSquares;
     private long moves;
@@ -29,11 +36,22 @@ final class Tally {
         boolean isBelow(Cost other) {
             return ORDER.compare(this, other) < 0;
         }
+
+        Cost withoutMoves() {
+            return new Cost(hostSquares, cellSquares, 0);
+        }
+
+        Cost withoutTotals() {
+            return new Cost(0, cellSquares, moves);
+        }
     }
 
     Tally(List<Host> hosts, int groups) {
+        this.hosts = hosts;
         open = hosts.stream().filter(host -> host.open).toList();
         cellsByGroup = new Cell[groups][hosts.size()];
+        counts = new int[hosts.size()][groups];
+        open.forEach(host -> openIndexes.set(host.index));
         totals = new int[hosts.size()];
         for (int i = 0; i < hosts.size(); i++) {
             cellsByHost.add(new ArrayList<>());
@@ -48,13 +66,21 @@ final class Tally {
         return totals.length;
     }
 
+    /** Returns the indexes of the open hosts. The caller must not change them. */
+    BitSet openIndexes() {
+        return openIndexes;
+    }
+
+    Host host(int index) {
+        return hosts.get(index);
+    }
+
     int total(Host host) {
         return totals[host.index];
     }
 
     int count(int group, Host host) {
-        Cell cell = cell(group, host);
-        return cell == null ? 0 : cell.pieces.size();
+        return counts[host.index][group];
     }
 
     /** Returns null if the host has never had a piece of the group. */
@@ -66,11 +92,53 @@ final class Tally {
         return cellsByHost.get(host.index);
     }
 
+    /** Returns a copy with the pieces of all hosts. */
+    List<Piece> pieces() {
+        List<Piece> pieces = new ArrayList<>();
+        cells.forEach(cell -> pieces.addAll(cell.pieces));
+        return pieces;
+    }
+
     /** Returns a copy, which moves do not change. */
     List<Piece> pieces(Host host) {
         List<Piece> pieces = new ArrayList<>(total(host));
         cells(host).forEach(cell -> pieces.addAll(cell.pieces));
         return pieces;
+    }
+
+    /** Returns the list itself, which moves change. */
+    List<Piece> pieces(int group, Host host) {
+        Cell cell = cell(group, host);
+        return cell == null ? List.of() : cell.pieces;
+    }
+
+    boolean isUneven(int group) {
+        return excessSquares(host -> count(group, host)) > 0;
+    }
+
+    /** Returns the cost without moves if the totals, and the counts of each group, were within one. None is lower. */
+    Cost idealCost() {
+        long excess = 0;
+        for (int group = 0; group < groups(); group++) {
+            int each = group;
+            excess += excessSquares(host -> count(each, host));
+        }
+        return new Cost(hostSquares - excessSquares(this::total), cellSquares - excess, 0);
+    }
+
+    private long excessSquares(ToIntFunction<Host> countOf) {
+        long sum = 0;
+        long squares = 0;
+        for (Host host : open) {
+            long count = countOf.applyAsInt(host);
+            sum += count;
+            squares += count * count;
+        }
+        if (sum == 0) {
+            return 0;
+        }
+        long share = sum / open.size();
+        return squares - share * share * open.size() - (2 * share + 1) * (sum % open.size());
     }
 
     /** Tells whether the step leaves the group of the piece at least as even as it is. */
@@ -92,12 +160,13 @@ final class Tally {
         Host host = piece.host();
         Cell cell = cell(piece.group, host);
         if (cell == null) {
-            cell = new Cell(cells++, piece.group, host, new ArrayList<>(2));
+            cell = new Cell(cells.size(), piece.group, host, new ArrayList<>(2));
             cellsByGroup[piece.group][host.index] = cell;
             cells(host).add(cell);
+            cells.add(cell);
         }
         hostSquares += 2L * totals[host.index]++ + 1;
-        cellSquares += 2L * cell.pieces.size() + 1;
+        cellSquares += 2L * counts[host.index][piece.group]++ + 1;
         moves += piece.price(host);
         piece.cell = cell;
         piece.positionInCell = cell.pieces.size();
@@ -112,7 +181,7 @@ final class Tally {
             cell.pieces.set(last.positionInCell, last);
         }
         hostSquares -= 2L * --totals[cell.host.index] + 1;
-        cellSquares -= 2L * cell.pieces.size() + 1;
+        cellSquares -= 2L * --counts[cell.host.index][piece.group] + 1;
         moves -= piece.price(cell.host);
     }
 }

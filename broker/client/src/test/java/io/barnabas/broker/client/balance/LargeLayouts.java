@@ -16,18 +16,13 @@ record LargeLayouts(
     static final int BROKERS = 100;
     static final int OLD_BROKERS = 90;
 
-    static final List<LargeLayouts> EQUAL_SIZES = List.of(
-            new LargeLayouts("topics of 100 partitions", 100, id -> id % 5, topic -> 3, false),
-            new LargeLayouts("topics of one partition", 1, id -> id % 5, topic -> 3, false),
-            new LargeLayouts("one topic", Integer.MAX_VALUE, id -> id % 5, topic -> 3, false));
-    static final List<LargeLayouts> UNEQUAL_SIZES = List.of(
-            new LargeLayouts("unequal sizes", 100, id -> id % 5, topic -> 3, true),
-            new LargeLayouts(
-                    "unequal sizes, racks and factors",
-                    100,
-                    id -> "0000011122".charAt(id % 10) - '0',
-                    topic -> 1 + topic % 3,
-                    true));
+    static final LargeLayouts TOPICS_OF_100 = new LargeLayouts("topics of 100", 100, id -> id % 5, topic -> 3, false);
+    static final LargeLayouts TOPICS_OF_1 = new LargeLayouts("topics of 1", 1, id -> id % 5, topic -> 3, false);
+    static final LargeLayouts ONE_TOPIC =
+            new LargeLayouts("one topic", Integer.MAX_VALUE, id -> id % 5, topic -> 3, false);
+    static final LargeLayouts UNEQUAL_SIZES = new LargeLayouts("unequal sizes", 100, id -> id % 5, topic -> 3, true);
+    static final LargeLayouts UNEQUAL_RACKS = new LargeLayouts(
+            "unequal racks and factors", 100, id -> "0000011122".charAt(id % 10) - '0', topic -> 1 + topic % 3, false);
 
     Layout with(int partitionCount) {
         Random random = new Random(1);

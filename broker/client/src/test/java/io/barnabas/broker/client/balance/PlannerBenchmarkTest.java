@@ -1,7 +1,6 @@
 package io.barnabas.broker.client.balance;
 
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -19,14 +18,17 @@ class PlannerBenchmarkTest {
 
     @Test
     void timeGrowsWithThePartitions() {
-        List<LargeLayouts> clusters = new ArrayList<>(LargeLayouts.EQUAL_SIZES);
-        clusters.addAll(LargeLayouts.UNEQUAL_SIZES);
-        // A cold compiler would slow down the small cluster, and flatter the ratio.
-        clusters.forEach(cluster -> medianMillis(cluster.with(10_000)));
+        List<LargeLayouts> clusters = List.of(
+                LargeLayouts.TOPICS_OF_100,
+                LargeLayouts.UNEQUAL_SIZES,
+                LargeLayouts.ONE_TOPIC,
+                LargeLayouts.TOPICS_OF_1,
+                LargeLayouts.UNEQUAL_RACKS);
         double worst = 0;
         for (LargeLayouts cluster : clusters) {
-            double small = medianMillis(cluster.with(10_000));
-            double large = medianMillis(cluster.with(100_000));
+            // The least time, because a cold compiler would slow down the small cluster and flatter the ratio.
+            double small = leastMillis(cluster.with(10_000), 3 * ROUNDS);
+            double large = leastMillis(cluster.with(100_000), ROUNDS);
             System.out.printf(
                     Locale.ROOT,
                     "%s: 10,000 partitions %.0f ms, 100,000 partitions %.0f ms, ratio %.1f%n",
@@ -39,14 +41,14 @@ class PlannerBenchmarkTest {
         assertTrue(worst <= 15, "ratio " + worst);
     }
 
-    private static double medianMillis(Layout layout) {
-        long[] nanos = new long[ROUNDS];
-        for (int round = 0; round < ROUNDS; round++) {
+    private static double leastMillis(Layout layout, int rounds) {
+        long[] nanos = new long[rounds];
+        for (int round = 0; round < rounds; round++) {
             long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
             assertFalse(Planner.balance(layout).isEmpty());
             nanos[round] = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start;
         }
         Arrays.sort(nanos);
-        return (double) nanos[ROUNDS / 2] / 1e6;
+        return (double) nanos[0] / 1e6;
     }
 }

@@ -44,6 +44,33 @@ class PlannerPropertiesTest {
         });
     }
 
+    /** Large clusters depend on this search, and in small ones {@link Shortcuts} would hide what it misses. */
+    @Test
+    void theSearchAmongHostsAloneIsAsEvenAsTheExactSolver() {
+        forEachSeed(random -> {
+            Layout layout = random.healthy(Racks.UNEQUAL, true);
+            Board board = spreadOverRacks(layout);
+            HostCycles.cancel(board.replicas, board.newBudget());
+
+            assertEquals(
+                    unevenness(Layouts.after(layout, ExactSolver.solve(layout))),
+                    unevenness(Rules.check(layout, board.plan())));
+        });
+    }
+
+    @Test
+    void aSearchThatUsesUpItsBudgetBreaksNoRuleAndMakesNothingWorse() {
+        forEachSeed(random -> {
+            Layout layout = random.troubled();
+            Board board = spreadOverRacks(layout);
+            Tally.Cost before = board.replicas.cost();
+            Evening.run(board.replicas, board.newBudget().part(random.random.nextInt(2_000)));
+
+            Rules.check(layout, board.plan());
+            assertFalse(before.isBelow(board.replicas.cost()));
+        });
+    }
+
     @Test
     void leadersDifferByAtMostOneInUnequalRacksToo() {
         forEachSeed(random -> {
@@ -157,6 +184,13 @@ class PlannerPropertiesTest {
                         isObstacle(replicate, partition));
             }
         });
+    }
+
+    private static Board spreadOverRacks(Layout layout) {
+        Board board = new Board(layout, DiskLimits.DEFAULT);
+        board.drafts.forEach(Draft::takePartInBalance);
+        RackSpread.run(board);
+        return board;
     }
 
     private static boolean isObstacle(Plan plan, PartitionState partition) {

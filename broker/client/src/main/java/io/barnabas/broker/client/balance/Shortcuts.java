@@ -2,13 +2,14 @@ package io.barnabas.broker.client.balance;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Finds chains of steps that lower the cost of a {@link Tally} only together, until there is none.
+ * Finds chains of steps that leave the counts of a {@link Tally} as even as they are, with fewer moves.
  *
  * <p>The tally is a flow, and such a chain is a cycle of negative cost in this graph:
  *
@@ -18,19 +19,20 @@ import java.util.Set;
  * cell → cell     a piece goes to another host
  * </pre>
  *
- * A flow without such a cycle has the least cost. The search is that of Bellman and Ford.
+ * A flow without such a cycle has the least cost. The search is that of Bellman and Ford. This graph is far larger
+ * than that of {@link HostCycles}, so only small clusters are searched.
  */
-final class Cycles {
+final class Shortcuts {
     private static final long GROUP_WEIGHT = 1L << 8;
     private static final long HOST_WEIGHT = 1L << 28;
 
-    /** The search for fewer moves ends after this many looks at each vertex. That for even counts goes on. */
-    private static final int LOOKS = 12;
-    /** Looks on top of these, so that small clusters get the very least number of moves. */
-    private static final int EXTRA_LOOKS = 20_000;
+    /** With more pieces times hosts, the budget would end before the distances have settled. */
+    private static final long MAX_EDGES = 500_000;
+
+    private static final long LOOKS = 10_000_000;
 
     private final Tally tally;
-    private final boolean savesMoves;
+    private final Budget budget;
     private final Vertex root = new Vertex(null, null);
     private final Vertex[] hosts;
     private final List<Vertex> cells = new ArrayList<>();
@@ -38,7 +40,13 @@ final class Cycles {
     /** Pieces whose step was allowed alone, but not with the rest of its cycle. */
     private final Set<Piece> barred = new HashSet<>();
 
-    private long looks;
+    /** During a look from a cell, by host: the best piece to send there, and the price that another must beat. */
+    private final Piece[] cheapest;
+
+    private final long[] below;
+    private final BitSet forFree = new BitSet();
+    private final BitSet forAnyPrice = new BitSet();
+    private final BitSet targets = new BitSet();
     private boolean improved;
 
     private static final class Vertex {
@@ -46,8 +54,8 @@ final class Cycles {
         final Tally.Cell cell;
         long distance;
         Vertex parent;
-        /** The piece that comes from the parent, if one does. */
-        Piece piece;
+        /** The step on the edge from the parent, if there is one. */
+        Chain.Step step;
 
         boolean queued;
 
@@ -57,10 +65,12 @@ final class Cycles {
         }
     }
 
-    private Cycles(Tally tally, boolean savesMoves) {
+    private Shortcuts(Tally tally, Budget budget) {
         this.tally = tally;
-        this.savesMoves = savesMoves;
+        this.budget = budget;
         hosts = new Vertex[tally.hosts()];
+        cheapest = new Piece[tally.hosts()];
+        below = new long[tally.hosts()];
         enqueue(root);
         for (Host host : tally.open) {
             hosts[host.index] = new Vertex(host, null);
@@ -76,31 +86,28 @@ final class Cycles {
     }
 
     /** Searches until a fresh search finds nothing, because a change leaves some distances of its own search stale. */
-    static void cancel(Tally tally) {
-        Cycles cycles = new Cycles(tally, true);
-        long looksLeft = (long) LOOKS * cycles.queue.size() + EXTRA_LOOKS;
-        while (true) {
-            cycles.search(cycles.savesMoves ? looksLeft : Long.MAX_VALUE);
-            if (cycles.queue.isEmpty() && !cycles.improved) {
-                return;
-            }
-            looksLeft -= cycles.looks;
-            cycles = new Cycles(tally, looksLeft > 0);
+    static void take(Tally tally, Budget whole) {
+        long edges = tally.open.stream().mapToLong(tally::total).sum() * tally.hosts();
+        Budget budget = whole.part(LOOKS);
+        boolean again = edges <= MAX_EDGES;
+        while (again && tally.cost().moves() > 0 && budget.lasts()) {
+            again = new Shortcuts(tally, budget).search();
         }
     }
 
-    private void search(long maxLooks) {
-        for (; !queue.isEmpty() && looks < maxLooks; looks++) {
+    private boolean search() {
+        while (!queue.isEmpty() && budget.lasts()) {
             Vertex vertex = queue.removeFirst();
             vertex.queued = false;
             if (vertex == root) {
                 lookFromRoot();
-            } else if (vertex.cell == null) {
-                lookFromHost(vertex);
-            } else {
+            } else if (vertex.cell != null) {
                 lookFromCell(vertex);
+            } else {
+                lookFromHost(vertex);
             }
         }
+        return improved;
     }
 
     private void lookFromRoot() {
@@ -122,68 +129,75 @@ final class Cycles {
     }
 
     private void lookFromCell(Vertex from) {
-        List<Piece> all = from.cell.pieces();
-        relax(from, hosts[from.host.index], GROUP_WEIGHT * oneMore(all.size()), null);
-        List<Piece> maybeFree = new ArrayList<>();
-        for (Piece piece : all) {
-            if (savesMoves && piece.mayGoForFree()) {
-                maybeFree.add(piece);
-            }
+        relax(from, hosts[from.host.index], GROUP_WEIGHT * oneMore(from.cell.pieces().size()), null);
+        // Most edges cannot shorten a path whatever piece takes them, and most pieces add a move wherever they go.
+        budget.spend(tally.hosts());
+        for (Host host : tally.open) {
+            Vertex to = target(from, host);
+            below[host.index] = to.distance - from.distance - costOfArrival(to);
+            cheapest[host.index] = null;
+            forFree.set(host.index, below[host.index] >= 0);
+            forAnyPrice.set(host.index, below[host.index] > 1);
+        }
+        for (Piece piece : from.cell.pieces()) {
+            offer(piece, piece.mayGoForFree() ? forFree : forAnyPrice);
         }
         for (Host host : tally.open) {
-            // An empty cell leads only to its host, so it needs no vertex.
-            Tally.Cell cell = tally.cell(from.cell.group(), host);
-            boolean empty = cell == null || cell.pieces().isEmpty();
-            Vertex to = empty ? hosts[host.index] : vertex(cell);
-            long cost = empty ? GROUP_WEIGHT * oneMore(0) : 0;
-            long slack = to.distance - from.distance - cost;
-            if (slack >= 0 && host != from.host) {
-                Piece piece = cheapest(slack > (savesMoves ? 1 : 0) ? all : maybeFree, from.host, host, slack);
-                if (piece != null) {
-                    relax(from, to, cost + price(piece, host), piece);
-                }
+            Piece piece = cheapest[host.index];
+            if (piece != null && piece.host() == from.host) {
+                Vertex to = target(from, host);
+                relax(from, to, costOfArrival(to) + piece.priceOfStep(host), new Chain.Step(piece, from.host, host));
             }
         }
     }
 
-    private Piece cheapest(List<Piece> pieces, Host from, Host to, long below) {
-        Piece best = null;
-        for (Piece piece : pieces) {
-            if (piece.host() == from && price(piece, to) < below && piece.canGo(to) && !barred.contains(piece)) {
-                best = piece;
-                below = price(piece, to);
+    private void offer(Piece piece, BitSet candidates) {
+        piece.narrow(candidates, targets);
+        budget.spend(1 + targets.cardinality());
+        for (int index = targets.nextSetBit(0); index >= 0; index = targets.nextSetBit(index + 1)) {
+            Host to = tally.host(index);
+            if (piece.priceOfStep(to) < below[index] && piece.canGo(to) && !barred.contains(piece)) {
+                cheapest[index] = piece;
+                below[index] = piece.priceOfStep(to);
             }
         }
-        return best;
     }
 
-    private int price(Piece piece, Host to) {
-        return savesMoves ? piece.priceOfStep(to) : 0;
+    /** An empty cell leads only to its host, so it needs no vertex. */
+    private Vertex target(Vertex from, Host host) {
+        Tally.Cell cell = tally.cell(from.cell.group(), host);
+        return cell == null || cell.pieces().isEmpty() ? hosts[host.index] : vertex(cell);
     }
 
-    private void relax(Vertex from, Vertex to, long cost, Piece piece) {
+    private static long costOfArrival(Vertex target) {
+        return target.cell == null ? GROUP_WEIGHT * oneMore(0) : 0;
+    }
+
+    private void relax(Vertex from, Vertex to, long cost, Chain.Step step) {
+        budget.spend(1);
         if (from.distance + cost >= to.distance) {
             return;
         }
         Vertex ancestor = from;
         while (ancestor != null && ancestor != to) {
+            budget.spend(1);
             ancestor = ancestor.parent;
         }
         to.parent = from;
-        to.piece = piece;
+        to.step = step;
         if (ancestor == null) {
             to.distance = from.distance + cost;
             enqueue(to);
         } else {
-            improved |= cutCycleAt(to).take(barred::add);
+            improved |= cutCycleAt(to).take(tally::cost, barred::add);
         }
     }
 
     private Chain cutCycleAt(Vertex start) {
         Chain chain = new Chain(tally);
         for (Vertex vertex = start; vertex.parent != null; ) {
-            if (vertex.piece != null) {
-                chain.add(vertex.piece, vertex.parent.host, vertex.host);
+            if (vertex.step != null) {
+                chain.add(vertex.step);
             }
             enqueue(vertex);
             Vertex parent = vertex.parent;
@@ -194,13 +208,14 @@ final class Cycles {
     }
 
     private Vertex vertex(Tally.Cell cell) {
-        while (cells.size() <= cell.number()) {
+        int index = cell.number();
+        while (cells.size() <= index) {
             cells.add(null);
         }
-        if (cells.get(cell.number()) == null) {
-            cells.set(cell.number(), new Vertex(cell.host(), cell));
+        if (cells.get(index) == null) {
+            cells.set(index, new Vertex(cell.host(), cell));
         }
-        return cells.get(cell.number());
+        return cells.get(index);
     }
 
     private void enqueue(Vertex vertex) {
