@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ class ChartPodsIT {
     private String client;
 
     @Test
+    @Tag("long")
     void aSecuredClusterGrowsIsReplacedAndShrinksWhileNothingIsLost() throws Throwable {
         createCertificate();
         with(chart(SECURED), () -> {
