@@ -1,8 +1,9 @@
 package io.barnabas.broker.client.balance;
 
-import io.barnabas.broker.client.balance.DirectSteps.Limit;
 import java.util.BitSet;
 import java.util.List;
+
+import io.barnabas.broker.client.balance.DirectSteps.Limit;
 
 /**
  * Makes the counts of a {@link Tally} as even as the rules allow, with few moves. {@link HostCycles} alone would

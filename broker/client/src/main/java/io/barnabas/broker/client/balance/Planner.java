@@ -84,7 +84,8 @@ public final class Planner {
 
     private static void reportLackOfRoom(Board board) {
         Tally tally = board.replicas;
-        long largest = board.drafts.stream().mapToLong(draft -> draft.size).max().orElse(0);
+        long largest =
+                board.drafts.stream().mapToLong(draft -> draft.size).max().orElse(0);
         Map<Host, List<Replica>> replicas = new HashMap<>();
         for (Host host : tally.open) {
             if (!host.hasRoomFor(largest)

@@ -129,7 +129,11 @@ final class Shortcuts {
     }
 
     private void lookFromCell(Vertex from) {
-        relax(from, hosts[from.host.index], GROUP_WEIGHT * oneMore(from.cell.pieces().size()), null);
+        relax(
+                from,
+                hosts[from.host.index],
+                GROUP_WEIGHT * oneMore(from.cell.pieces().size()),
+                null);
         // Most edges cannot shorten a path whatever piece takes them, and most pieces add a move wherever they go.
         budget.spend(tally.hosts());
         for (Host host : tally.open) {

@@ -1,15 +1,16 @@
 package io.barnabas.broker.client.balance;
 
-import static io.barnabas.broker.client.balance.RandomLayouts.GIB;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+
 import org.junit.jupiter.api.Test;
+
+import static io.barnabas.broker.client.balance.RandomLayouts.GIB;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Single cases of sizes, disks and bad input, and clusters that are too large for the exact solver. */
 class PlannerTest {
