@@ -55,7 +55,7 @@ final class TopicCommands {
             new Command(
                     "topic replicate",
                     "[TOPIC...]",
-                    "Changes the number of replicas of topics. Without --yes, it only shows the plan.",
+                    "Plans or changes the number of replicas of topics.",
                     TopicCommands::replicateOptions,
                     TopicCommands::replicate),
             new Command(
@@ -238,7 +238,7 @@ final class TopicCommands {
         parser.accepts(RATE, "how much each broker may copy in a second, such as 500K; 50M if not given")
                 .withRequiredArg()
                 .describedAs("BYTES");
-        parser.accepts(YES, "carries out the plan");
+        parser.accepts(YES, "carries out the plan, which is otherwise only shown");
         Call.json(parser);
     }
 
