@@ -100,7 +100,7 @@ class StorageToolTest {
         assertEquals(0, run("format", "-t", "x", "-c", fixed, "-g").code());
     }
 
-    /** The manual of 9ded2140 replaces a disk in this way. */
+    /** The manual of release 9ded2140 formats a replaced disk without such an option, so that must keep working. */
     @Test
     void aNodeOfALocalClusterNeedsNoOptionForItsControllers() throws IOException {
         var own = Path.of(config("controller.quorum.bootstrap.servers=localhost:9093"));

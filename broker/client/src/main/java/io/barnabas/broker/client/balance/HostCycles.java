@@ -21,7 +21,7 @@ final class HostCycles {
     /** Makes the totals count for more than any path through the groups. */
     private static final long TOTAL_WEIGHT = 1L << 28;
 
-    /** A cycle is repeated for one in so many pieces of a cell. More would make its groups uneven. */
+    /** Repeats of a cycle move at most an eighth of its smallest cell, or the topics would become uneven. */
     private static final int PIECES_PER_REPEAT = 8;
 
     private static final int NONE = -1;

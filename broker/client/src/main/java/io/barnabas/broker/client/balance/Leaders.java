@@ -22,7 +22,7 @@ final class Leaders {
         }
     }
 
-    /** Changes only the order of replicas. */
+    /** Evens out the preferred leaders by changing the order of replicas, which copies no records. */
     static void reorder(Board board, Budget budget) {
         budget.spend((long) SETUP_LOOKS * board.drafts.size());
         Tally leaders = new Tally(board.hosts, 1);

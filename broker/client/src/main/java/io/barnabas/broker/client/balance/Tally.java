@@ -15,7 +15,7 @@ final class Tally {
     private final Cell[][] cellsByGroup;
     private final List<List<Cell>> cellsByHost = new ArrayList<>();
     private final List<Cell> cells = new ArrayList<>();
-    /** The sizes of the cells, by host and group, where searches find them without following references. */
+    /** The number of pieces in each cell, by host and group. Searches read this copy, because it is faster. */
     private final int[][] counts;
 
     private final BitSet openIndexes = new BitSet();
