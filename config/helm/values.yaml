@@ -17,6 +17,8 @@ replicationFactor: 3
 # If empty, it is derived from the namespace and the name of the release. It cannot change later.
 clusterId: ""
 clusterDomain: cluster.local
+# The name of the objects. If empty, it is derived from the name of the release. It cannot change later.
+fullnameOverride: ""
 
 # Further keys of server.properties, such as `log.retention.hours: 72`.
 config: {}
@@ -25,7 +27,7 @@ env: []
 
 storage:
   size: 20Gi
-  # If empty, the default storage class.
+  # If empty, global.storageClass, or else the default storage class.
   className: ""
 
 tls:
@@ -38,10 +40,10 @@ users:
   secretName: ""
 
 # The heap is 35 % of the memory limit, and at most 1 GiB. KAFKA_HEAP_OPTS in `env` changes it.
+# Without requests.memory, Kubernetes requests the limit.
 resources:
   requests:
     cpu: 500m
-    memory: 2Gi
   limits:
     memory: 2Gi
 
@@ -50,6 +52,8 @@ minReadySeconds: 10
 terminationGracePeriodSeconds: 120
 
 podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []

@@ -1,5 +1,5 @@
 {{- define "barnabas.name" -}}
-{{- if contains "barnabas" .Release.Name }}{{ .Release.Name }}{{ else }}{{ .Release.Name }}-barnabas{{ end -}}
+{{- .Values.fullnameOverride | default (ternary .Release.Name (print .Release.Name "-barnabas") (contains "barnabas" .Release.Name)) -}}
 {{- end }}
 
 {{/* The host name of a pod is its name, a dot, and this. */}}

@@ -67,8 +67,7 @@ listener.name.client.plain.sasl.jaas.config=${dir:/opt/kafka/config:clients.jaas
 {{- range $key, $value := .Values.config }}{{ $_ := set $keys $key $value }}{{ end -}}
 {{ include "barnabas.fixedProperties" . }}
 {{- range $key, $value := $keys }}
-{{- /* Helm would print a large number as 1e+06. */}}
-{{ $key }}={{ if kindIs "string" $value }}{{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}{{ else }}{{ toJson $value }}{{ end }}
+{{ $key }}={{ include "barnabas.text" $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
 {{- end }}
 {{- end }}
 

@@ -3,8 +3,8 @@
 {{- $name := include "barnabas.name" . -}}
 {{- $replicas := int .Values.replicas -}}
 {{- $controllers := int .Values.controllers -}}
-{{- if not (regexMatch "^[a-z][-a-z0-9]{0,51}$" $name) -}}
-{{- fail (printf "The pods and services would be named %s, but such a name must begin with a letter, and have no dot and at most 52 characters. Choose another name for the release." $name) -}}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$" $name) -}}
+{{- fail (printf "The pods and services would be named %s, but such a name must begin with a letter, and have at most 52 small letters, digits and hyphens. Choose another name for the release, or another fullnameOverride." $name) -}}
 {{- end -}}
 {{- if and $replicas (lt $replicas $controllers) -}}
 {{- fail (printf "replicas is %d, but the first %d pods are the controllers. Raise replicas, or set controllers=1 for a new cluster." $replicas $controllers) -}}
@@ -15,25 +15,93 @@
 {{- if and .Values.users.secretName (not .Values.tls.secretName) -}}
 {{- fail "users.secretName needs tls.secretName, because passwords would otherwise cross the network in the clear." -}}
 {{- end -}}
+{{- /* A colon before the last slash begins the port of a registry. */ -}}
+{{- if contains ":" (base .Values.image.repository) -}}
+{{- fail (printf "image.repository is %s, but must have no tag or digest. Put that in image.tag: v1, or v1@sha256:DIGEST." .Values.image.repository) -}}
+{{- end -}}
+{{- if not (regexMatch "^[1-9][0-9]*([.][0-9]+)?[MGTP]i?$" .Values.storage.size) -}}
+{{- fail (printf "storage.size is %s, but must be a size such as 20Gi or 20G." .Values.storage.size) -}}
+{{- end -}}
+{{- range $key, $_ := include "barnabas.selector" . | fromYaml -}}
+{{- if hasKey ($.Values.podLabels | default dict) $key -}}
+{{- fail (printf "podLabels must not have %s, because the chart finds its pods by it." $key) -}}
+{{- end -}}
+{{- end -}}
+{{- include "barnabas.resourceRefusals" (.Values.resources | default dict) -}}
+{{- include "barnabas.keyRefusals" . -}}
+{{- include "barnabas.upgradeRefusals" . -}}
+{{- end }}
 
+{{- define "barnabas.resourceRefusals" -}}
+{{- $limits := .limits | default dict -}}
+{{- range $part, $amounts := pick . "limits" "requests" -}}
+{{- range $key, $value := $amounts -}}
+{{- if not (kindIs "invalid" $value) -}}
+{{- $text := include "barnabas.text" $value -}}
+{{- $amount := include "barnabas.amount" $value -}}
+{{- if not $amount -}}
+{{- fail (printf "resources.%s.%s is %s, but must be a quantity such as %s." $part $key $text (ternary "2 or 500m" "2Gi or 512Mi" (eq $key "cpu"))) -}}
+{{- end -}}
+{{- if and (eq $key "memory") (gt (float64 $amount) 0.0) (lt (float64 $amount) 1e6) -}}
+{{- fail (printf "resources.%s.memory is %s, which Kubernetes reads as %s bytes. Write a size such as 512Mi or 2Gi." $part $text $amount) -}}
+{{- end -}}
+{{- $limit := get $limits $key -}}
+{{- if and $limit (gt (float64 $amount) (include "barnabas.amount" $limit | float64)) -}}
+{{- fail (printf "resources.requests.%s is %s, which is above the limit of %s. Set both." $key $text (include "barnabas.text" $limit)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
+{{/* The broker gets keys from both config and env. */}}
+{{- define "barnabas.keyRefusals" -}}
+{{- $replicas := int .Values.replicas -}}
 {{- $fixed := list "node.id" "broker.id" "process.roles" "listeners" "advertised.listeners" "log.dir" "metadata.log.dir" "controller.quorum.bootstrap.servers" "ssl.keystore.location" "ssl.keystore.key" "ssl.keystore.certificate.chain" -}}
 {{- range splitList "\n" (include "barnabas.fixedProperties" .) -}}
 {{- $fixed = append $fixed (first (splitList "=" .)) -}}
 {{- end -}}
+{{- $given := dict -}}
 {{- range $key, $value := .Values.config -}}
 {{- if has $key $fixed -}}
 {{- fail (printf "config must not have %s, because the chart decides it." $key) -}}
+{{- else if kindIs "map" $value -}}
+{{- fail (printf "config.%s has keys below it. Write each key in one piece. With --set, put a backslash before each dot of a key: --set 'config.log\\.retention\\.hours=72'." $key) -}}
+{{- else if kindIs "slice" $value -}}
+{{- fail (printf "config.%s is a list. Write it as one text with commas: %q." $key (join "," $value)) -}}
+{{- else if kindIs "invalid" $value -}}
+{{- fail (printf "config.%s has no value. Remove the key, or write \"\" for an empty text." $key) -}}
 {{- end -}}
-{{- if or (kindIs "map" $value) (kindIs "slice" $value) (kindIs "invalid" $value) -}}
-{{- fail (printf "config.%s must be a text, a number, true or false. With --set, put a backslash before each dot of a key: --set 'config.log\\.retention\\.hours=72'." $key) -}}
+{{- $_ := set $given $key $value -}}
+{{- end -}}
+{{- range .Values.env -}}
+{{- $key := ternary (trimPrefix "KAFKA_" .name | lower | replace "_" ".") "" (hasPrefix "KAFKA_" .name) -}}
+{{- if or (and $key (has $key $fixed)) (has .name (list "POD_NAME" "POD_DOMAIN" "CONTROLLERS" "CLUSTER_ID")) -}}
+{{- fail (printf "env must not have %s, because the chart decides it." .name) -}}
+{{- end -}}
+{{- $_ := set $given $key .value -}}
+{{- end -}}
+{{- range $key, $value := $given -}}
+{{- if and $replicas (regexMatch "(replication[.]factor|min[.]insync[.]replicas|min[.]isr)$" $key) (lt $replicas (int $value)) -}}
+{{- fail (printf "%s is %d in config or env, but there are only %d brokers. Lower it, or raise replicas." $key (int $value) $replicas) -}}
 {{- end -}}
 {{- end -}}
+{{- end }}
 
-{{/* The lookup finds nothing in `helm template`. */}}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "metadata" "annotations" dict -}}
-{{- range $key, $value := include "barnabas.permanent" . | fromYaml -}}
+{{/* The lookup finds nothing in `helm template`. It goes by labels, because a new name would start with empty volumes. */}}
+{{- define "barnabas.upgradeRefusals" -}}
+{{- $selector := include "barnabas.selector" . | fromYaml -}}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+{{- $installed := .metadata.annotations | default dict -}}
+{{- if deepEqual $selector (dig "spec" "selector" "matchLabels" dict .) -}}
+{{- if ne .metadata.name (include "barnabas.name" $) -}}
+{{- fail (printf "This cluster and its volumes are named %s, which fullnameOverride cannot change to %s." .metadata.name (include "barnabas.name" $)) -}}
+{{- end -}}
+{{- range $key, $value := include "barnabas.permanent" $ | fromYaml -}}
 {{- if and (hasKey $installed $key) (ne (get $installed $key) $value) -}}
 {{- fail (printf "This cluster was installed with %s=%s, which cannot change to %s." (base $key) (get $installed $key) $value) -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end }}

@@ -22,6 +22,9 @@ spec:
     metadata:
       labels:
         {{- include "barnabas.selector" . | nindent 8 }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       annotations:
         barnabas/config: {{ print (include "barnabas.serverProperties" .) (.Files.Get "files/start.sh") | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
@@ -46,7 +49,7 @@ spec:
         - name: {{ quote . }}
         {{- end }}
       {{- end }}
-      {{- range $key := list "nodeSelector" "tolerations" "topologySpreadConstraints" "affinity" }}
+      {{- range $key := list "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" "affinity" }}
       {{- with get $.Values $key }}
       {{ $key }}:
         {{- toYaml . | nindent 8 }}
@@ -65,7 +68,7 @@ spec:
       {{- end }}
       containers:
         - name: barnabas
-          image: {{ printf "%s:%s" .Values.image.repository (toJson .Values.image.tag | trimAll "\"") | quote }}
+          image: {{ printf "%s:%s" .Values.image.repository (include "barnabas.text" .Values.image.tag) | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [bash, /mnt/shared/config/start.sh]
           terminationMessagePolicy: FallbackToLogsOnError
@@ -83,8 +86,15 @@ spec:
               value: {{ include "barnabas.clientHost" . }}:9092
             - name: BARNABAS_COMMAND_CONFIG
               value: /mnt/shared/config/admin.properties
-            {{- with .Values.env }}
-            {{- toYaml . | nindent 12 }}
+            {{- range .Values.env }}
+            - name: {{ quote .name }}
+              {{- if not (kindIs "invalid" .value) }}
+              value: {{ include "barnabas.text" .value | quote }}
+              {{- end }}
+              {{- with .valueFrom }}
+              valueFrom:
+                {{- toYaml . | nindent 16 }}
+              {{- end }}
             {{- end }}
           ports:
             - {name: client, containerPort: 9092}
@@ -151,7 +161,7 @@ spec:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
+        {{- with .Values.storage.className | default (.Values.global).storageClass }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:

@@ -73,6 +73,69 @@ class ChartValuesIT {
     }
 
     @Test
+    void variablesArriveAsTexts(@TempDir Path dir) throws Exception {
+        var values = Files.writeString(dir.resolve("values.yaml"), """
+                env:
+                  - {name: A, value: 10000000000}
+                  - {name: B, value: false}
+                  - {name: C, value: 0}
+                  - {name: D, valueFrom: {secretKeyRef: {name: s, key: k}}}
+                """);
+        var env = Chart.render("--values=" + values).podTemplate().at("/spec/containers/0/env");
+        assertTrue(env.toString().endsWith("""
+                {"name":"A","value":"10000000000"},{"name":"B","value":"false"},{"name":"C","value":"0"},\
+                {"name":"D","valueFrom":{"secretKeyRef":{"key":"k","name":"s"}}}]"""), env::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            resources.limits.memory=1Gi               | containers/0/resources/limits/memory   | 1Gi
+            resources.limits.memory=1Gi               | containers/0/resources/requests/memory | ''
+            resources.requests.memory=2048Mi          | containers/0/resources/requests/memory | 2048Mi
+            resources.limits.cpu=0.5                  | containers/0/resources/limits/cpu      | 0.5
+            resources.limits=null                     | containers/0/resources/limits          | ''
+            image.repository=reg:5000/b,image.tag=2   | containers/0/image                     | reg:5000/b:2
+            priorityClassName=high                    | priorityClassName                      | high
+            """)
+    void valuesReachThePod(String values, String path, String expected) throws Exception {
+        var pod = Chart.render("--set=" + values).podTemplate();
+        assertEquals(expected, pod.at("/spec/" + path).asText());
+    }
+
+    @Test
+    void aStoppedClusterKeepsItsReplicationKeys() throws Exception {
+        Chart.render("--set=replicas=0,config.min\\.insync\\.replicas=3");
+    }
+
+    @Test
+    void theGlobalStorageClassIsOnlyADefault() throws Exception {
+        var path = "/spec/volumeClaimTemplates/0/spec/storageClassName";
+        var global = "--set=global.storageClass=slow";
+        assertEquals("slow", Chart.render(global).statefulSet().at(path).asText());
+        var both = Chart.render(global, "--set=storage.className=fast");
+        assertEquals("fast", both.statefulSet().at(path).asText());
+    }
+
+    @Test
+    void podLabelsStayOutOfTheSelector() throws Exception {
+        var chart = Chart.render("--set=podLabels.team=shop");
+        assertEquals("shop", chart.podTemplate().at("/metadata/labels/team").asText());
+        assertEquals(
+                Chart.render().statefulSet().at("/spec/selector"),
+                chart.statefulSet().at("/spec/selector"));
+    }
+
+    @Test
+    void fullnameOverrideNamesObjectsAndHosts() throws Exception {
+        var chart = Chart.render("--set=fullnameOverride=kafka");
+        chart.objects()
+                .forEach(object ->
+                        assertTrue(object.at("/metadata/name").asText().startsWith("kafka")));
+        var config = chart.find("ConfigMap", "kafka").toString();
+        assertTrue(config.contains("0@kafka-0.kafka-nodes.shop."), config);
+    }
+
+    @Test
     void theBudgetLetsOnePodGoAtATime() throws Exception {
         var chart = Chart.render();
         var budget = chart.find("PodDisruptionBudget", "barnabas").path("spec");
@@ -88,7 +151,28 @@ class ChartValuesIT {
             replicaCount=5                     | replicaCount
             controllers=2                      | controllers
             clusterId=mine                     | clusterId
-            storage.size=20GB                  | size
+            storage.size=20GB                  | a size such as 20Gi
+            image.repository=reg/b:v1          | Put that in image.tag
+            image.repository=reg:5000/b:v1     | Put that in image.tag
+            resources.limit.memory=1Gi         | limit
+            resources.limits.memroy=1Gi        | memroy
+            resources.limits.memory=512m       | reads as 0.512 bytes
+            resources.requests.memory=512      | reads as 512 bytes
+            resources.limits.memory=2GB        | a quantity such as 2Gi
+            resources.requests.memory=2049Mi   | above the limit of 2Gi
+            resources.limits.cpu=0.25          | requests.cpu is 500m, which is above
+            fullnameOverride=Kafka             | another fullnameOverride
+            env[0].name=CLUSTER_ID             | must not have CLUSTER_ID
+            env[0].name=KAFKA_LOG_DIRS         | must not have KAFKA_LOG_DIRS
+            env[0].name=A,env[0].vaule=1       | vaule
+            config.a={x,y}                     | one text with commas: "x,y"
+            config.a=null                      | has no value
+            env[0].name=KAFKA_ADVERTISED_LISTENERS                 | must not have KAFKA_ADVERTISED_LISTENERS
+            env[0].name=KAFKA_MIN_INSYNC_REPLICAS,env[0].value=4   | only 3 brokers
+            config.default\\.replication\\.factor=5                | only 3 brokers
+            config.min\\.insync\\.replicas=4                       | only 3 brokers
+            config.transaction\\.state\\.log\\.min\\.isr=4         | only 3 brokers
+            podLabels.app\\.kubernetes\\.io/name=x                 | finds its pods by it
             users.secretName=users             | needs tls.secretName
             config.log\\.dirs=/tmp             | must not have log.dirs
             config.listeners=x                 | must not have listeners
@@ -101,13 +185,15 @@ class ChartValuesIT {
     }
 
     @Test
-    void anUpgradeKeepsTheControllersAndTheClusterId(@TempDir Path dir) throws Exception {
+    void anUpgradeKeepsTheControllersTheClusterIdAndTheName(@TempDir Path dir) throws Exception {
         try (var kubernetes = new MockKubernetes(Chart.render().statefulSet(), dir)) {
             kubernetes.upgrade("replicas=5").output();
             var controllers = kubernetes.upgrade("controllers=1");
             assertTrue(controllers.text().contains("controllers=3, which cannot change to 1"), controllers::text);
             var id = kubernetes.upgrade("clusterId=5L6g3nShT-eMCtK--X86sw");
             assertTrue(id.text().contains("installed with clusterId=" + clusterId()), id::text);
+            var name = kubernetes.upgrade("fullnameOverride=kafka");
+            assertTrue(name.text().contains("cannot change to kafka"), name::text);
         }
     }
 

@@ -36,6 +36,9 @@ final class MockKubernetes implements AutoCloseable {
 
     MockKubernetes(JsonNode statefulSet, Path dir) throws IOException {
         var discovery = new YAMLMapper().readTree(DISCOVERY);
+        var list =
+                new YAMLMapper().createObjectNode().put("apiVersion", "apps/v1").put("kind", "StatefulSetList");
+        list.putArray("items").add(statefulSet);
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         config = Files.writeString(
                 dir.resolve("config"), """
@@ -46,7 +49,7 @@ final class MockKubernetes implements AutoCloseable {
         server.createContext("/", exchange -> {
             try (exchange) {
                 var path = exchange.getRequestURI().getPath();
-                var body = path.endsWith("/shop/statefulsets/barnabas") ? statefulSet : discovery.path(path);
+                var body = path.endsWith("/shop/statefulsets") ? list : discovery.path(path);
                 exchange.getResponseHeaders().set("Content-Type", "application/json");
                 exchange.sendResponseHeaders(body.isMissingNode() ? 404 : 200, 0);
                 exchange.getResponseBody().write(body.toString().getBytes(UTF_8));

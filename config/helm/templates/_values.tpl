@@ -1,0 +1,13 @@
+{{/* A value as it was written. Helm would print a large number as 1e+06. */}}
+{{- define "barnabas.text" -}}
+{{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
+{{- end }}
+
+{{/* A quantity of Kubernetes, such as 2Gi or 500m, as a plain number. Empty if it is no quantity. */}}
+{{- define "barnabas.amount" -}}
+{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 0x400 "Mi" 0x100000 "Gi" 0x40000000 "Ti" 0x10000000000 "Pi" 0x4000000000000 -}}
+{{- $text := include "barnabas.text" . -}}
+{{- $number := regexFind "^[0-9]*[.]?[0-9]+([eE][0-9]+)?" $text -}}
+{{- $unit := get $units (trimPrefix $number $text) -}}
+{{- if and $number $unit }}{{ mulf $number $unit }}{{ end -}}
+{{- end }}
