@@ -44,6 +44,7 @@ final class ControllerScenarios {
                 new Scenario("describe-cluster", ControllerScenarios::cluster),
                 new Scenario("alter-configs", ControllerScenarios::configs),
                 new Scenario("requests-of-brokers", ControllerScenarios::brokers),
+                ReassignmentScenarios.repeated(),
                 new Scenario("update-raft-voter", ControllerScenarios::voters));
         var shared = Stream.of(
                         TopicScenarios.all(),

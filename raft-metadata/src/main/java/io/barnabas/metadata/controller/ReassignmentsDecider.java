@@ -79,12 +79,21 @@ final class ReassignmentsDecider {
                     "The replication factor is changed from " + replicationFactor + " to "
                             + asked.replicas().size());
         }
-        if (asked.replicas().equals(partition.replicas()) && !partition.isReassigning()) {
-            return DONE;
-        }
         var next = Reassignment.to(partition, asked.replicas());
         var tooMany = room.addReplicas(next.adding());
-        return tooMany != null ? tooMany : reassign(image, topic, partition, next, records);
+        if (tooMany != null) {
+            return tooMany;
+        }
+        if (next.adding().isEmpty()) {
+            // As in Kafka, new replicas stay new. Otherwise a repeated request would end the wait for them, and a
+            // cancellation would no longer remove them.
+            var stillNew = partition.addingReplicas().stream()
+                    .filter(asked.replicas()::contains)
+                    .toList();
+            next = new Reassignment(next.replicas(), stillNew, next.removing());
+        }
+        var current = new Reassignment(partition.replicas(), partition.addingReplicas(), partition.removingReplicas());
+        return next.equals(current) ? DONE : reassign(image, topic, partition, next, records);
     }
 
     private static Refusal unknown(String message) {

@@ -171,6 +171,32 @@ class ReassignmentsDeciderTest {
         assertEquals(epoch + 1, partition().leaderEpoch());
     }
 
+    /** Clients repeat a request whose response they have missed. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void aRepeatedRequestChangesNothing(int first) {
+        image = Deciders.topic(Deciders.cluster(1, 2, 3, 4), "t", 1, 1);
+        alter("t", 0, List.of(first, 2, 3));
+        var before = partition();
+        assertEquals(0, alter("t", 0, List.of(first, 2, 3)).errorCode());
+        assertEquals(before, partition());
+        assertEquals(0, alter("t", 0, null).errorCode());
+        assertEquals(List.of(1), partition().replicas());
+    }
+
+    @Test
+    void aTargetWithoutFurtherBrokersStillWaitsForItsNewReplicas() {
+        image = Deciders.topic(Deciders.cluster(1, 2, 3), "t", 1, 1);
+        alter("t", 0, List.of(1, 2, 3));
+        alter("t", 0, List.of(3, 2, 1));
+        assertEquals(List.of(2, 3), partition().addingReplicas());
+        alter("t", 0, List.of(2, 1));
+        assertEquals(List.of(2), partition().addingReplicas());
+        inSync(1, 2);
+        assertFalse(partition().isReassigning());
+        assertEquals(List.of(2, 1), partition().replicas());
+    }
+
     /** A request may name a partition again and again, and each time needs memory for a record. */
     @Test
     void aRequestChangesABoundedNumberOfPartitions() {
