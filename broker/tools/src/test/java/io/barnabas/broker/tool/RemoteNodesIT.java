@@ -6,9 +6,17 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.client.Addresses;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.Reassignments;
+import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
@@ -18,6 +26,8 @@ import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.MetadataResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +43,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** The commands for nodes of a cluster that is known only by its addresses. Its voters are fixed. */
 @Tag("slow")
 class RemoteNodesIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
     @TempDir
     static Path home;
 
@@ -70,7 +82,10 @@ class RemoteNodesIT {
     }
 
     private static String run(int code, String line) {
-        var bytes = new ByteArrayOutputStream();
+        return run(code, line, new ByteArrayOutputStream());
+    }
+
+    private static String run(int code, String line, ByteArrayOutputStream bytes) {
         var out = new PrintStream(bytes, true, UTF_8);
         var named = line.contains("--server") || line.contains("--join") ? line : line + " --server " + server;
         var words = List.of(named.split(" ", -1));
@@ -127,6 +142,72 @@ class RemoteNodesIT {
     }
 
     @Test
+    void movesOfOthersToADeadNodeAreReplaced() throws Exception {
+        cluster.addBroker(5);
+        try (var client = new Client(Addresses.parse(server, 0), "test", 30_000, 30_000)) {
+            var before = List.of(List.of(1, 2), List.of(1), List.of(1), List.of(1, 2, 5), List.of(1));
+            var targets = List.of(List.of(1, 5), List.of(1, 5), List.of(2, 5), List.of(1, 5), List.of(5));
+            Map<TopicPartition, List<Integer>> moves = new HashMap<>();
+            for (int i = 0; i < before.size(); i++) {
+                new TopicAdmin(client).create("stuck" + i, -1, -1, List.of(before.get(i)), Map.of());
+                cluster.awaitTopics("stuck" + i);
+                moves.put(new TopicPartition("stuck" + i, 0), targets.get(i));
+            }
+            cluster.stop(5);
+            var reassignments = new Reassignments(client);
+            reassignments.start(moves);
+            // Taking this move back would delete a complete copy.
+            await().atMost(PATIENCE)
+                    .until(() -> partition(client, "stuck2").isrNodes().contains(2));
+
+            says(0, "cluster remove 5", "Replaces a move that waits for broker 5");
+            assertEquals(moves.keySet(), reassignments.list().keySet());
+            says(0, "cluster remove 5 --yes", "Node 5 is removed.");
+            assertEquals(Map.of(), reassignments.list());
+            for (int i = 0; i < before.size(); i++) {
+                var topic = "stuck" + i;
+                var target = targets.get(i);
+                await().atMost(PATIENCE).untilAsserted(() -> {
+                    var partition = partition(client, topic);
+                    assertEquals(target.size(), partition.replicaNodes().size(), topic);
+                    assertEquals(Set.copyOf(partition.replicaNodes()), Set.copyOf(partition.isrNodes()), topic);
+                    assertTrue(
+                            target.stream()
+                                    .allMatch(id ->
+                                            id == 5 || partition.replicaNodes().contains(id)),
+                            topic);
+                });
+                run(0, "topic delete " + topic);
+            }
+        }
+    }
+
+    private static MetadataResponse.MetadataResponsePartition partition(Client client, String topic) {
+        return client.metadata(List.of(topic), false)
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0);
+    }
+
+    @Test
+    void aRemovalWaitsUntilTheBrokerHasStopped() throws Exception {
+        cluster.addBroker(6);
+        var output = new ByteArrayOutputStream();
+        var removal = CompletableFuture.supplyAsync(() -> run(0, "cluster remove 6 --yes --wait", output));
+        try {
+            await().atMost(PATIENCE)
+                    .until(() -> removal.isDone() || output.toString(UTF_8).contains("Stop it now. Waiting"));
+            says(0, "config show broker 6", "cordoned.log.dirs");
+            assertFalse(removal.isDone(), () -> output.toString(UTF_8));
+        } finally {
+            cluster.stop(6);
+        }
+        assertTrue(removal.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).contains("Node 6 is removed."));
+        await().atMost(PATIENCE).untilAsserted(() -> says(0, "cluster remove 6", "The cluster has no node 6."));
+    }
+
+    @Test
     void aBrokerLeavesWhileItRunsAndWhenItIsDeadAndHoldsUpAnUpgradeMeanwhile() throws Exception {
         var fourth = cluster.addBroker(4).bootstrapServers();
         run(0, "topic create wide --partitions 4 --replicas 3");
@@ -151,6 +232,6 @@ class RemoteNodesIT {
 
         says(0, "cluster upgrade", "raise metadata.version from 4.3-IV0 to 4.4");
         says(0, "cluster upgrade --yes", "of this version now.");
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> says(0, "cluster upgrade", "of this version."));
+        await().atMost(PATIENCE).untilAsserted(() -> says(0, "cluster upgrade", "of this version."));
     }
 }

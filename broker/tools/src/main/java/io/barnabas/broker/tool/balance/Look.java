@@ -2,6 +2,7 @@ package io.barnabas.broker.tool.balance;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -56,6 +57,12 @@ record Look(long timeMs, Map<TopicPartition, Replicas> partitions, Map<Integer, 
     int leader(Move move) {
         var replicas = partitions.get(id(move));
         return replicas == null ? -1 : replicas.leader();
+    }
+
+    /** Whether a move's partition has the replicas that it had before, in any order. */
+    boolean hasOldReplicas(Move move) {
+        var replicas = partitions.get(id(move));
+        return replicas != null && Set.copyOf(replicas.all()).equals(Set.copyOf(move.before()));
     }
 
     /** The size of one replica; 0 if it is unknown. */

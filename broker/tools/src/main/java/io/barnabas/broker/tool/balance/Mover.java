@@ -78,9 +78,11 @@ public final class Mover {
     /** Shows the plan, and carries it out if the user has said yes. Throws ApiException with a sentence. */
     public Outcome run(Job job) {
         var layout = new Layouts(client).read(job.leaving());
-        var plan = job.planner().apply(layout);
+        var deadEnds = new DeadEnds(client, job.leaving());
+        var stuck = deadEnds.find();
+        var plan = deadEnds.plan(job, layout, stuck);
         var settings = job.settings().apply(layout);
-        int underWay = new Reassignments(client).list().size();
+        int underWay = Math.max(0, new Reassignments(client).list().size() - stuck.size());
         report.plan(plan, settings, underWay, rate);
         if (options.rate().isPresent()) {
             refuseLowRate(plan);
@@ -89,7 +91,7 @@ public final class Mover {
             report.shown(plan, !plan.isEmpty() || !settings.isEmpty() || underWay > 0);
             return Outcome.SHOWN;
         }
-        return claimed(job.name(), false, work -> complete(job, running(layout), work));
+        return claimed(job.name(), false, deadEnds, work -> complete(job, running(layout), work));
     }
 
     /** Takes back the moves of the command that is at work, or has been, and restores the throttle. */
@@ -99,7 +101,7 @@ public final class Mover {
             report.end(Outcome.DONE, "No command is moving replicas." + others(), List.of());
             return Outcome.DONE;
         }
-        return claimed("cluster balance --cancel", true, work -> {
+        return claimed("cluster balance --cancel", true, new DeadEnds(client, Set.of()), work -> {
             takeBack(work);
             return finish(work, "The moves under way are cancelled; finished ones stay." + others(), List.of());
         });
@@ -130,12 +132,13 @@ public final class Mover {
         }
     }
 
-    private record Work(Claim claim, Throttle throttle, Moves moves) {}
+    private record Work(Claim claim, Throttle throttle, DeadEnds deadEnds, Moves moves) {}
 
-    private Outcome claimed(String name, boolean cancels, Function<Work, Outcome> action) {
+    private Outcome claimed(String name, boolean cancels, DeadEnds deadEnds, Function<Work, Outcome> action) {
         var claim = new Claim(client, retries, report, pace, name, cancels);
         var throttle = new Throttle(client, claim, retries, report);
-        var work = new Work(claim, throttle, new Moves(client, claim, throttle, retries, report, pace, rate));
+        var work = new Work(
+                claim, throttle, deadEnds, new Moves(client, deadEnds, claim, throttle, retries, report, pace, rate));
         try (var hook = new Interruption()) {
             interruption = hook;
             client.giveUpWhen(retries::givesUp);
@@ -183,7 +186,7 @@ public final class Mover {
                             + work.claim().note().lowered() + again;
                 }
                 return "No move of this command is under way."
-                        + restored(work.throttle().restore(Deadline.now(), pace.pollMs()));
+                        + work.throttle().restored(work.throttle().restore(Deadline.now(), pace.pollMs()));
             } finally {
                 work.claim().release();
             }
@@ -204,14 +207,15 @@ public final class Mover {
 
     private Outcome complete(Job job, Set<Integer> expected, Work work) {
         work.claim().keep();
-        work.moves().resume(job.leaving());
+        work.moves().resume();
         for (int plans = 1; ; plans++) {
             work.moves().awaitOthers();
             var layout = awaitBrokers(job, expected, work.claim());
-            var plan = job.planner().apply(layout);
+            var stuck = retries.get(work.deadEnds()::find);
+            var plan = work.deadEnds().plan(job, layout, stuck);
             if (!plan.isEmpty() && plans < MAX_PLANS) {
                 int done = work.moves().tally().movesDone();
-                work.moves().carryOut(plan);
+                work.moves().carryOut(plan, stuck);
                 if (done == work.moves().tally().movesDone()) {
                     // None was possible, as during an election.
                     retries.pause(pace.pollMs());
@@ -293,14 +297,7 @@ public final class Mover {
         var away = work.throttle().restore(Deadline.in(pace.returnMs()), pace.pollMs());
         work.claim().release();
         var outcome = obstacles.isEmpty() && away.isEmpty() ? Outcome.DONE : Outcome.INCOMPLETE;
-        report.end(outcome, sentence + restored(away), obstacles);
+        report.end(outcome, sentence + work.throttle().restored(away), obstacles);
         return outcome;
-    }
-
-    private static String restored(Set<Integer> away) {
-        return away.isEmpty()
-                ? " The throttle is as it was before."
-                : " The brokers " + away + " are down. When they are back, \"barnabas cluster balance --cancel\""
-                        + " restores their throttle.";
     }
 }

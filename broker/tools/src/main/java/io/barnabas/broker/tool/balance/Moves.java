@@ -24,6 +24,7 @@ final class Moves {
 
     private final Client client;
     private final Reassignments reassignments;
+    private final DeadEnds deadEnds;
     private final Claim claim;
     private final Throttle throttle;
     private final Retries retries;
@@ -32,9 +33,18 @@ final class Moves {
     private final Tally tally;
     private final long wantedRate;
 
-    Moves(Client client, Claim claim, Throttle throttle, Retries retries, Report report, Pace pace, long wantedRate) {
+    Moves(
+            Client client,
+            DeadEnds deadEnds,
+            Claim claim,
+            Throttle throttle,
+            Retries retries,
+            Report report,
+            Pace pace,
+            long wantedRate) {
         this.client = client;
         reassignments = new Reassignments(client);
+        this.deadEnds = deadEnds;
         this.claim = claim;
         this.throttle = throttle;
         this.retries = retries;
@@ -42,6 +52,13 @@ final class Moves {
         this.pace = pace;
         this.wantedRate = wantedRate;
         tally = new Tally();
+    }
+
+    static List<Move> of(Map<TopicPartition, Ongoing> ongoing) {
+        List<Move> moves = new ArrayList<>();
+        ongoing.forEach(
+                (id, found) -> moves.add(new Move(id.topic(), id.partition(), found.before(), found.after(), 0, "")));
+        return moves;
     }
 
     Tally tally() {
@@ -60,11 +77,11 @@ final class Moves {
     }
 
     /** Finishes the moves of an earlier command. One to a leaving broker is taken back, as that may be dead. */
-    void resume(Set<Integer> leaving) {
+    void resume() {
         cancel(own().stream()
-                .filter(move -> !Collections.disjoint(move.added(), leaving))
+                .filter(move -> !Collections.disjoint(move.added(), deadEnds.leaving()))
                 .toList());
-        var rest = own();
+        var rest = withoutDeadEnds(own());
         if (!rest.isEmpty()) {
             report.notice("Continuing " + Report.count(rest.size(), "move") + " of an earlier command.");
             throttle.setRate(wantedRate);
@@ -73,13 +90,15 @@ final class Moves {
         throttle.restoreTopics();
     }
 
-    /** Waits until no reassignment is under way. */
+    private List<Move> withoutDeadEnds(List<Move> moves) {
+        var stuck = retries.get(deadEnds::find);
+        return moves.stream().filter(move -> !stuck.containsKey(Look.id(move))).toList();
+    }
+
+    /** Waits until no reassignment is under way, except for those that cannot end. */
     void awaitOthers() {
         while (true) {
-            List<Move> others = new ArrayList<>();
-            retries.get(reassignments::list)
-                    .forEach((id, found) ->
-                            others.add(new Move(id.topic(), id.partition(), found.before(), found.after(), 0, "")));
+            var others = withoutDeadEnds(of(retries.get(reassignments::list)));
             if (others.isEmpty()) {
                 return;
             }
@@ -91,14 +110,17 @@ final class Moves {
     /**
      * Carries out the moves of a plan. Those that the cluster has outdated, or that need a broker that is down now, are
      * left to the next plan.
+     *
+     * @param stuck the {@link DeadEnds} that the plan replaces
      */
-    void carryOut(Plan plan) {
+    void carryOut(Plan plan, Map<TopicPartition, Move> stuck) {
         tally.ahead(plan.moves());
         for (var portion : Portions.of(plan.moves(), pace)) {
             awaitOthers();
             var look = retries.get(() -> Look.at(client, portion));
-            var possible =
-                    portion.stream().filter(move -> isPossible(move, look)).toList();
+            var possible = portion.stream()
+                    .filter(move -> isPossible(move, look, stuck.containsKey(Look.id(move))))
+                    .toList();
             tally.begin(portion);
             if (possible.isEmpty()) {
                 continue;
@@ -107,34 +129,40 @@ final class Moves {
                 throttle.setRate(wantedRate);
             }
             throttle.cover(look.brokers().keySet());
-            watch(start(throttle.prepare(possible)), true);
+            watch(start(throttle.prepare(possible), stuck), true);
             throttle.restoreTopics();
         }
     }
 
-    private static boolean isPossible(Move move, Look look) {
+    private static boolean isPossible(Move move, Look look, boolean replaces) {
         return look.leader(move) >= 0
-                && look.partitions().get(Look.id(move)).all().equals(move.before())
+                && (replaces || look.partitions().get(Look.id(move)).all().equals(move.before()))
                 && look.brokers().keySet().containsAll(look.awaited(move));
     }
 
-    /** Returns the moves that have begun. A reassignment that is under way is never replaced, not even by itself. */
-    private List<Move> start(List<Move> moves) {
+    /** Returns the moves that have begun. Of the reassignments under way, only the stuck ones are replaced. */
+    private List<Move> start(List<Move> moves, Map<TopicPartition, Move> stuck) {
         Set<Move> begun = new LinkedHashSet<>();
         claim.change(() -> {
             var ongoing = reassignments.list();
-            var now = Look.partitions(
-                    client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
+            var look = Look.at(client, moves);
             Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+            List<TopicPartition> takenBack = new ArrayList<>();
             for (var move : moves) {
                 var id = Look.id(move);
-                if (!ongoing.containsKey(id)
-                        && now.containsKey(id)
-                        && now.get(id).all().equals(move.before())) {
+                boolean replaces = stuck.containsKey(id) && runs(stuck.get(id), ongoing);
+                if (replaces || (!ongoing.containsKey(id) && look.hasOldReplicas(move))) {
                     targets.put(id, move.after());
                     begun.add(move);
                 }
+                // Without this, cancelling the replacement would leave the dead broker among the replicas.
+                if (replaces
+                        && look.mayTakeBack(move)
+                        && move.before().containsAll(look.partitions().get(id).inSync())) {
+                    takenBack.add(id);
+                }
             }
+            reassignments.cancel(takenBack);
             reassignments.start(targets);
         });
         return List.copyOf(begun);
@@ -154,7 +182,7 @@ final class Moves {
             List<Move> undone = new ArrayList<>();
             for (var move : List.copyOf(unfinished)) {
                 var replicas = look.partitions().get(Look.id(move));
-                if (runs(move, ongoing)) {
+                if (runs(move, ongoing) && (areOwn || !deadEnds.includes(move, look))) {
                     continue;
                 }
                 if (areOwn && replicas != null && !replicas.all().equals(move.after())) {
@@ -183,7 +211,7 @@ final class Moves {
         }
     }
 
-    /** If the request that adds replicas arrives twice, the controller ends the move before they are in sync. */
+    /** A move that replaces another one ends without the replicas that only the first one had added. */
     private static boolean isCatchingUp(Move move, Look look) {
         return look.leader(move) >= 0
                 && look.awaited(move).stream()
@@ -221,15 +249,11 @@ final class Moves {
     private void restoreOrder(List<Move> moves) {
         claim.change(() -> {
             var ongoing = reassignments.list();
-            var now = Look.partitions(
-                    client.metadata(moves.stream().map(Move::topic).distinct().toList(), false));
+            var look = Look.at(client, moves);
             Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
             for (var move : moves) {
                 var id = Look.id(move);
-                if (!move.onlyReorders()
-                        && !ongoing.containsKey(id)
-                        && now.containsKey(id)
-                        && Set.copyOf(now.get(id).all()).equals(Set.copyOf(move.before()))) {
+                if (!move.onlyReorders() && !ongoing.containsKey(id) && look.hasOldReplicas(move)) {
                     targets.put(id, move.before());
                 }
             }

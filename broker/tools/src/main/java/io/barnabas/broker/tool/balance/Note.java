@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,40 +23,70 @@ import io.barnabas.protocol.ErrorCode;
  * @param command the name of the command that wrote it
  * @param timeMs when it did, by its own clock
  * @param earlier the values that settings had before the command changed them; empty if they had none
+ * @param ours the values that the command gave these settings; none for those that it deleted
  * @param moves the reassignments that the command may have begun
  */
-record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier, List<Move> moves) {
+record Note(
+        String command,
+        long timeMs,
+        Map<Setting, Optional<String>> earlier,
+        Map<Setting, String> ours,
+        List<Move> moves) {
     /** A config may have 32,767 characters. The rest is for the rates of brokers, which are added later. */
     static final int MAX_CHARS = 24_000;
 
+    private static final String OURS = "set ";
+
     Note {
         earlier = Map.copyOf(earlier);
+        ours = Map.copyOf(ours);
         moves = List.copyOf(moves);
     }
 
     static Note empty(String command) {
-        return new Note(command, 0, Map.of(), List.of());
+        return new Note(command, 0, Map.of(), Map.of(), List.of());
     }
 
-    /** Adds settings. For one that is noted already, the older value stays, because the newer one is ours. */
-    Note with(Map<Setting, Optional<String>> values) {
-        Map<Setting, Optional<String>> all = new HashMap<>(values);
-        all.putAll(earlier);
-        return new Note(command, timeMs, all, moves);
+    /**
+     * Notes that settings go from their current values to the next ones. For one that is noted already, the older value
+     * stays, unless somebody else has set the current one.
+     */
+    Note with(Map<Setting, Optional<String>> current, Map<Setting, Optional<String>> next) {
+        Map<Setting, Optional<String>> allEarlier = new HashMap<>(earlier);
+        Map<Setting, String> allOurs = new HashMap<>(ours);
+        next.forEach((setting, value) -> {
+            if (!earlier.containsKey(setting) || isChoiceOfOthers(setting, current.get(setting))) {
+                allEarlier.put(setting, current.get(setting));
+            }
+            allOurs.compute(setting, (key, old) -> value.orElse(null));
+        });
+        return new Note(command, timeMs, allEarlier, allOurs, moves);
+    }
+
+    /**
+     * Whether somebody else has given a noted setting this value. A deleted throttle does not count, because Kafka's
+     * tool deletes all of them when it cancels or verifies a move.
+     */
+    boolean isChoiceOfOthers(Setting setting, Optional<String> value) {
+        return !value.equals(earlier.get(setting))
+                && !value.equals(Optional.ofNullable(ours.get(setting)))
+                && (value.isPresent() || setting.key().equals(Throttle.MIN_IN_SYNC));
     }
 
     Note without(Collection<Setting> settings) {
         Map<Setting, Optional<String>> rest = new HashMap<>(earlier);
         settings.forEach(rest::remove);
-        return new Note(command, timeMs, rest, moves);
+        Map<Setting, String> restOfOurs = new HashMap<>(ours);
+        settings.forEach(restOfOurs::remove);
+        return new Note(command, timeMs, rest, restOfOurs, moves);
     }
 
     Note withMoves(List<Move> newMoves) {
-        return new Note(command, timeMs, earlier, newMoves);
+        return new Note(command, timeMs, earlier, ours, newMoves);
     }
 
     Note signed(String newCommand, long newTimeMs) {
-        return new Note(newCommand, newTimeMs, earlier, moves);
+        return new Note(newCommand, newTimeMs, earlier, ours, moves);
     }
 
     /** A sentence, after a space, about topics with a lowered min.insync.replicas; empty if there are none. */
@@ -73,13 +104,18 @@ record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier,
     /** Entries with semicolons between them. Neither names of topics nor the noted values can contain one. */
     String text() {
         var entries = new TreeSet<String>();
-        earlier.forEach((setting, value) ->
-                entries.add((setting.isOfTopic() ? "topic " : "broker ") + setting.name() + " " + setting.key()
-                        + value.map(" "::concat).map(text -> text + "|").orElse("")));
+        earlier.forEach((setting, value) -> entries.add(entry(setting, value)));
+        ours.forEach((setting, value) -> entries.add(OURS + entry(setting, Optional.of(value))));
         moves.forEach(move -> entries.add(
                 "move " + move.topic() + " " + move.index() + " " + ids(move.before()) + " " + ids(move.after())));
         return "by " + timeMs + " " + command
                 + entries.stream().map(";"::concat).collect(Collectors.joining());
+    }
+
+    private static String entry(Setting setting, Optional<String> value) {
+        // A bar ends each value, so that an empty one survives trimming.
+        return (setting.isOfTopic() ? "topic " : "broker ") + setting.name() + " " + setting.key()
+                + value.map(text -> " " + text + "|").orElse("");
     }
 
     private static String ids(List<Integer> ids) {
@@ -97,8 +133,20 @@ record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier,
             var head = entries.get(0).split(" ", 3);
             Map<Setting, Optional<String>> earlier = new HashMap<>();
             List<Move> moves = new ArrayList<>();
-            entries.stream().skip(1).forEach(entry -> parse(entry, earlier, moves));
-            return new Note(head[2], Long.parseLong(head[1]), earlier, moves);
+            Map<Setting, String> ours = new HashMap<>();
+            for (var entry : entries.subList(1, entries.size())) {
+                if (entry.startsWith("move ")) {
+                    var words = entry.split(" ", 5);
+                    moves.add(new Move(words[1], Integer.parseInt(words[2]), ids(words[3]), ids(words[4]), 0, ""));
+                } else if (entry.startsWith(OURS)) {
+                    parse(
+                            entry.substring(OURS.length()),
+                            (setting, value) -> value.ifPresent(set -> ours.put(setting, set)));
+                } else {
+                    parse(entry, earlier::put);
+                }
+            }
+            return new Note(head[2], Long.parseLong(head[1]), earlier, ours, moves);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new ApiException(
                     ErrorCode.INVALID_CONFIG,
@@ -107,12 +155,7 @@ record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier,
         }
     }
 
-    private static void parse(String entry, Map<Setting, Optional<String>> earlier, List<Move> moves) {
-        if (entry.startsWith("move ")) {
-            var words = entry.split(" ", 5);
-            moves.add(new Move(words[1], Integer.parseInt(words[2]), ids(words[3]), ids(words[4]), 0, ""));
-            return;
-        }
+    private static void parse(String entry, BiConsumer<Setting, Optional<String>> found) {
         var words = entry.split(" ", 4);
         var setting =
                 switch (words[0]) {
@@ -127,8 +170,7 @@ record Note(String command, long timeMs, Map<Setting, Optional<String>> earlier,
         if (!Throttle.changes(setting)) {
             throw new IllegalArgumentException(entry);
         }
-        // A bar ends each value, so that an empty one survives trimming.
-        earlier.put(
+        found.accept(
                 setting,
                 words.length < 4 ? Optional.empty() : Optional.of(words[3].substring(0, words[3].lastIndexOf('|'))));
     }

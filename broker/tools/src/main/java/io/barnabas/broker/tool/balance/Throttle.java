@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,7 +25,7 @@ import io.barnabas.protocol.ErrorCode;
 
 /**
  * Changes the configs that moves need, and restores them. Each earlier value is in the {@link Note} before it is
- * replaced. The rate is a default of all brokers, so rates of single brokers are deleted meanwhile.
+ * replaced, and comes back unless somebody else has set another one since. The rate is a default of all brokers, so rates of single brokers are deleted meanwhile.
  */
 final class Throttle {
     static final String MIN_IN_SYNC = "min.insync.replicas";
@@ -39,6 +40,10 @@ final class Throttle {
     private final Retries retries;
     private final Report report;
     private final Set<Integer> covered = new HashSet<>();
+    private final Set<Setting> leftAlone = new HashSet<>();
+    /** The cluster may still show one of these, if a broker lags or a change got no response. */
+    private final Set<String> formerRates = new HashSet<>();
+
     private long rate;
 
     Throttle(Client client, Claim claim, Retries retries, Report report) {
@@ -65,7 +70,13 @@ final class Throttle {
         }
         Map<Setting, Optional<String>> ours = new HashMap<>();
         RATES.forEach(key -> ours.put(Setting.ofAllBrokers(key), Optional.of(Long.toString(bytesPerSecond))));
-        claim.write(claim.note().with(own(ours.keySet(), retries.get(() -> configs.read(ours.keySet())))), ours);
+        var current = retries.get(() -> current(ours.keySet()));
+        RATES.stream()
+                .map(Setting::ofAllBrokers)
+                .map(claim.note().ours()::get)
+                .filter(Objects::nonNull)
+                .forEach(formerRates::add);
+        claim.write(claim.note().with(current, ours), ours);
         rate = bytesPerSecond;
     }
 
@@ -78,12 +89,13 @@ final class Throttle {
             try {
                 var settings =
                         RATES.stream().map(key -> Setting.ofBroker(broker, key)).toList();
-                var own = own(settings, configs.read(settings));
+                var own = current(settings);
                 own.values().removeIf(Optional::isEmpty);
                 if (!own.isEmpty()) {
-                    claim.write(claim.note().with(own), Map.of());
-                    own.replaceAll((setting, value) -> Optional.empty());
-                    configs.write(own);
+                    var deleted = new HashMap<>(own);
+                    deleted.replaceAll((setting, value) -> Optional.empty());
+                    claim.write(claim.note().with(own, deleted), Map.of());
+                    configs.write(deleted);
                 }
                 covered.add(broker);
             } catch (ApiException e) {
@@ -92,6 +104,16 @@ final class Throttle {
                 }
             }
         }
+    }
+
+    /** Reads own values. A former rate of this command counts as its latest. */
+    private Map<Setting, Optional<String>> current(Collection<Setting> settings) {
+        var own = own(settings, configs.read(settings));
+        own.replaceAll((setting, value) ->
+                setting.name().isEmpty() && value.filter(formerRates::contains).isPresent()
+                        ? Optional.ofNullable(claim.note().ours().get(setting))
+                        : value);
+        return own;
     }
 
     private static Map<Setting, Optional<String>> own(
@@ -113,7 +135,10 @@ final class Throttle {
         var values = retries.get(() -> configs.read(asked));
         var minimums = minimums(moves, values);
         ours.putAll(minimums);
-        var note = claim.note().with(own(ours.keySet(), values)).withMoves(moves);
+        // Continued moves keep their values, or a crash before the write would make these look like somebody else's.
+        ours.replaceAll((setting, value) ->
+                Optional.ofNullable(claim.note().ours().get(setting)).or(() -> value));
+        var note = claim.note().with(own(ours.keySet(), values), ours).withMoves(moves);
         // Moves that are noted already must stay so.
         if (note.text().length() > Note.MAX_CHARS && claim.note().moves().isEmpty()) {
             if (moves.size() > 1) {
@@ -175,24 +200,22 @@ final class Throttle {
     void restoreTopics() {
         var topics = noted(Setting::isOfTopic);
         if (!topics.isEmpty() || !claim.note().moves().isEmpty()) {
-            var due = new HashMap<>(topics);
-            due.keySet().removeAll(raisedMeanwhile());
-            claim.change(() -> configs.write(due));
+            claim.change(() -> configs.write(due(topics)));
             claim.write(claim.note().without(topics.keySet()).withMoves(List.of()), Map.of());
         }
     }
 
-    /** The lowered minimums that somebody has raised since. Their earlier value could weaken that choice. */
-    private Set<Setting> raisedMeanwhile() {
-        var lowered = noted(setting -> setting.key().equals(MIN_IN_SYNC)).keySet();
-        Set<Setting> raised = new HashSet<>();
-        retries.get(() -> configs.read(lowered)).forEach((setting, value) -> claim.note().moves().stream()
-                .filter(move -> move.topic().equals(setting.name()))
-                .map(move -> move.before().size())
-                .min(Integer::compare)
-                .filter(ours -> Integer.parseInt(value.text()) > ours)
-                .ifPresent(ours -> raised.add(setting)));
-        return raised;
+    /** Those of some earlier values that must come back. */
+    private Map<Setting, Optional<String>> due(Map<Setting, Optional<String>> earlier) {
+        var due = new HashMap<>(earlier);
+        var values = current(earlier.keySet());
+        values.forEach((setting, value) -> {
+            if (claim.note().isChoiceOfOthers(setting, value)) {
+                due.remove(setting);
+                value.ifPresent(text -> leftAlone.add(setting));
+            }
+        });
+        return due;
     }
 
     /**
@@ -211,14 +234,28 @@ final class Throttle {
             away = restoreBrokers();
         }
         var defaults = noted(setting -> setting.broker().isEmpty());
+        var due = retries.get(() -> due(defaults));
         if (away.isEmpty()) {
-            claim.deleteNote(defaults);
+            claim.deleteNote(due);
         } else {
-            claim.write(claim.note().without(defaults.keySet()), defaults);
+            claim.write(claim.note().without(defaults.keySet()), due);
         }
         rate = 0;
         covered.clear();
         return away;
+    }
+
+    /** A sentence, after a space, about the result of {@link #restore}. */
+    String restored(Set<Integer> away) {
+        if (!away.isEmpty()) {
+            return " The brokers " + away + " are down. When they are back, \"barnabas cluster balance --cancel\""
+                    + " restores their throttle.";
+        }
+        return " The throttle is as it was before"
+                + (leftAlone.isEmpty()
+                        ? "."
+                        : ", except for " + Report.count(leftAlone.size(), "value")
+                                + " that somebody else has changed.");
     }
 
     private Set<Integer> restoreBrokers() {
@@ -230,7 +267,7 @@ final class Throttle {
             }
             retries.run(claim::check);
             try {
-                configs.write(own);
+                configs.write(due(own));
                 claim.write(claim.note().without(own.keySet()), Map.of());
             } catch (ApiException e) {
                 if (!Reassignments.isTemporary(e)) {

@@ -160,18 +160,24 @@ class MoveRulesTest {
     @Test
     void aNoteKeepsUnsetEmptyAndOldestValues() {
         var rate = Setting.ofAllBrokers(Throttle.RATES.get(0));
+        Map<Setting, Optional<String>> first = Map.of(
+                rate,
+                Optional.empty(),
+                Setting.ofBroker(2, Throttle.RATES.get(1)),
+                Optional.of(" 5 "),
+                Setting.ofTopic("t", Throttle.LEADERS),
+                Optional.of(""));
+        var ours = new HashMap<>(first);
+        ours.replaceAll((setting, value) -> setting.broker().isPresent() ? Optional.empty() : Optional.of("7"));
         var note = Note.empty("cluster remove 4")
-                .with(Map.of(
-                        rate,
-                        Optional.empty(),
-                        Setting.ofBroker(2, Throttle.RATES.get(1)),
-                        Optional.of(" 5 "),
-                        Setting.ofTopic("t", Throttle.LEADERS),
-                        Optional.of("")))
-                .with(Map.of(rate, Optional.of("ours")))
+                .with(first, ours)
+                .with(Map.of(rate, Optional.of("7")), Map.of(rate, Optional.of("8")))
                 .withMoves(List.of(new Move("t", 3, List.of(1, 2), List.of(2, 3), 0, "")));
         assertEquals(Optional.empty(), note.earlier().get(rate));
         assertEquals(note, Note.parse(note.text().trim()));
+
+        var afterOperator = note.with(Map.of(rate, Optional.of("100")), Map.of(rate, Optional.of("9")));
+        assertEquals(Optional.of("100"), afterOperator.earlier().get(rate));
     }
 
     @Test

@@ -52,6 +52,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,9 +98,14 @@ class MoverIT {
         client = new Client(Addresses.parse(servers, 0), "test", 30_000, 30_000);
         admin = Admin.create(Map.<String, Object>of("bootstrap.servers", servers));
         producer = producer(Map.of("linger.ms", 0));
+    }
+
+    @BeforeEach
+    void setTheAdministratorsThrottle() {
         new OwnConfigs(client)
                 .write(Map.of(
                         Setting.ofAllBrokers(LEADER_RATE), Optional.of("777777777"),
+                        Setting.ofAllBrokers(FOLLOWER_RATE), Optional.empty(),
                         Setting.ofBroker(2, FOLLOWER_RATE), Optional.of("888888888"),
                         Setting.ofBroker(3, LEADER_RATE), Optional.of("999999999")));
     }
@@ -358,11 +364,8 @@ class MoverIT {
             cluster.startAll();
         }
         eventually(3, () -> client.brokers().size());
-        // The command does not notice this, and the test need not wait for minutes.
-        new OwnConfigs(client)
-                .write(Map.of(
-                        Setting.ofAllBrokers(LEADER_RATE), Optional.of("100000000"),
-                        Setting.ofAllBrokers(FOLLOWER_RATE), Optional.of("100000000")));
+        // So that the test need not wait for minutes.
+        Throttle.RATES.forEach(key -> setByHand(Setting.ofAllBrokers(key), "100000000"));
         run.assertEnd(Mover.Outcome.DONE, "Made 1 move");
         assertReplicas(target);
         eventually(Set.of(), client::silentBrokers);
@@ -412,10 +415,39 @@ class MoverIT {
         create("raised", 1, List.of(1), Throttle.MIN_IN_SYNC, "2");
         fill();
         moveSlowly(1, 2, 3).interrupt().assertEnd(Mover.Outcome.STOPPED, "so that writes go on");
-        var minimum = Setting.ofTopic(topic, Throttle.MIN_IN_SYNC);
-        new OwnConfigs(client).write(Map.of(minimum, Optional.of("3")));
-        earlier.put(minimum, "3");
+        setByHand(Setting.ofTopic(topic, Throttle.MIN_IN_SYNC), "3");
         begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
+    }
+
+    /** Sets a value that must still be there at the end of the test. */
+    private void setByHand(Setting setting, String value) {
+        new OwnConfigs(client).write(Map.of(setting, Optional.of(value)));
+        earlier.put(setting, value);
+        eventually(value, () -> configs().get(setting));
+    }
+
+    @Test
+    void keepsAThrottleThatWasChangedMeanwhile() throws Exception {
+        create("changed", 1, List.of(1));
+        fill();
+        var run = moveSlowly(2);
+        setByHand(Setting.ofTopic(topic, Throttle.LEADERS), "*");
+        setByHand(Setting.ofBroker(3, LEADER_RATE), "555555555");
+        Throttle.RATES.forEach(key -> setByHand(Setting.ofAllBrokers(key), "100000000"));
+        run.assertEnd(Mover.Outcome.DONE, "Made 1 move");
+        eventually(earlier, this::configs);
+        run.assertPrinted("except for 4 values that somebody else has changed");
+    }
+
+    @Test
+    void restoresAThrottleThatWasChangedBetweenTwoCommands() throws Exception {
+        create("between", 1, List.of(1));
+        fill();
+        moveSlowly(2).crash();
+        setByHand(Setting.ofTopic(topic, Throttle.FOLLOWERS), "*");
+        setByHand(Setting.ofAllBrokers(FOLLOWER_RATE), "20000");
+        pace = Attempt.IMPATIENT;
+        move(FAST, 2).assertEnd(Mover.Outcome.DONE, "Continuing 1 move");
     }
 
     @Test
