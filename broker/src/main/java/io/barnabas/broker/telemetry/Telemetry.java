@@ -3,6 +3,7 @@ package io.barnabas.broker.telemetry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -146,7 +147,8 @@ public final class Telemetry {
         return switch (pairs.length) {
             case 0 -> Map.of();
             case 2 -> Map.of(pairs[0], pairs[1]);
-            case 4 -> Map.of(pairs[0], pairs[1], pairs[2], pairs[3]);
+            // The order of Map.of differs from start to start.
+            case 4 -> new TreeMap<>(Map.of(pairs[0], pairs[1], pairs[2], pairs[3]));
             default -> throw new IllegalArgumentException("Labels come as one or two pairs of name and value");
         };
     }

@@ -32,6 +32,19 @@ class TelemetryTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
+    void labelsAreInTheSameOrderAtEachStart() {
+        for (var second : List.of("b", "c", "d", "e", "f", "g", "h")) {
+            telemetry.gauge("g", "A gauge", () -> 1, "a", "1", second, "2");
+        }
+        assertEquals(
+                List.of("a"),
+                telemetry.gauges().keySet().stream()
+                        .map(series -> series.labels().keySet().iterator().next())
+                        .distinct()
+                        .toList());
+    }
+
+    @Test
     void kafkasNamesAppearOnTheMetricsPage() throws Exception {
         telemetry.topic("orders").appended(10, 2_000);
         telemetry.topic("old").appended(1, 5);
