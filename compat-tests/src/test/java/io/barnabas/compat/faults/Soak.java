@@ -65,6 +65,7 @@ final class Soak {
         var results = allResults.resolve("soak-" + options.seed());
         Shell.run(List.of("rm", "-rf", results.toString()));
         Files.createDirectories(results);
+        ClientLog.writeTo(results);
         boolean isGood = false;
         try {
             Network.make();
