@@ -190,6 +190,7 @@ public final class ProducerLedger {
             completed = end(batch, state);
         } else {
             long first = batch.baseOffset();
+            state.writesUnder(batch.partitionLeaderEpoch());
             state.addBatch(
                     batch.producerEpoch(),
                     batch.lastSequence(),

@@ -9,6 +9,12 @@ final class ProducerState {
     static final int BATCHES = 5;
     /** Per batch: last offset, timestamp, last sequence and offset delta. */
     private static final int LONGS_PER_BATCH = 3;
+    /** Enough for two changes of the leader within one request timeout. */
+    private static final int INHERITED_BATCHES = 2 * BATCHES;
+    /** Inherited batches are forgotten after so many records, long before their sequence numbers come round again. */
+    private static final int INHERITED_RECORDS = 1 << 30;
+
+    private static final long[] NONE = {};
 
     private final long producerId;
     private short epoch = RecordBatch.NO_PRODUCER_EPOCH;
@@ -16,9 +22,13 @@ final class ProducerState {
     private long lastTimestampMs = RecordBatch.NO_TIMESTAMP;
     private long transactionStart = -1;
     /** Oldest batch first. Has room for one batch at first, and for five once the producer writes a second one. */
-    private long[] batches = {};
+    private long[] batches = NONE;
 
     private int batchCount;
+    /** Under which the last batch was written; −1 if that is not known. */
+    private int leaderEpoch = -1;
+    /** The last batches that earlier leaders wrote, oldest first. See {@link #writesUnder}. */
+    private long[] inherited = NONE;
 
     ProducerState(long producerId) {
         this.producerId = producerId;
@@ -32,8 +42,29 @@ final class ProducerState {
         this.transactionStart = transactionStart;
     }
 
+    /**
+     * Notes the leader epoch of the batch that is added next. A producer has five batches in flight to each broker, so
+     * it may repeat those that it sent to an earlier leader after any number of batches for the new one.
+     */
+    void writesUnder(int nextLeaderEpoch) {
+        if (nextLeaderEpoch == leaderEpoch) {
+            return;
+        }
+        leaderEpoch = nextLeaderEpoch;
+        for (int at = 0; at < batchCount * LONGS_PER_BATCH; at += LONGS_PER_BATCH) {
+            if (inherited.length == 0 || batches[at] > inherited[inherited.length - LONGS_PER_BATCH]) {
+                int from = inherited.length == INHERITED_BATCHES * LONGS_PER_BATCH ? LONGS_PER_BATCH : 0;
+                inherited = Arrays.copyOfRange(inherited, from, inherited.length + LONGS_PER_BATCH);
+                System.arraycopy(batches, at, inherited, inherited.length - LONGS_PER_BATCH, LONGS_PER_BATCH);
+            }
+        }
+    }
+
     void addBatch(short batchEpoch, int lastSequence, long lastOffset, int offsetDelta, long timestampMs) {
         moveToEpoch(batchEpoch);
+        if (inherited.length > 0 && lastOffset - inherited[0] > INHERITED_RECORDS) {
+            inherited = NONE;
+        }
         if (batchCount == BATCHES) {
             System.arraycopy(batches, LONGS_PER_BATCH, batches, 0, (BATCHES - 1) * LONGS_PER_BATCH);
             batchCount--;
@@ -95,6 +126,7 @@ final class ProducerState {
     private void moveToEpoch(short newEpoch) {
         if (newEpoch != epoch) {
             batchCount = 0;
+            inherited = NONE;
             epoch = newEpoch;
         }
     }
@@ -161,13 +193,17 @@ final class ProducerState {
         if (batch.producerEpoch() != epoch) {
             return null;
         }
+        var recent = find(batch, batches, batchCount * LONGS_PER_BATCH);
+        return recent != null ? recent : find(batch, inherited, inherited.length);
+    }
+
+    private static ProducerCheck.Duplicate find(RecordBatch batch, long[] known, int length) {
         int first = batch.baseSequence();
         int last = batch.lastSequence();
-        for (int i = 0; i < batchCount; i++) {
-            int delta = offsetDelta(i);
-            if (lastSequence(i) == last && firstSequence(i) == first) {
-                long lastOffset = batches[i * LONGS_PER_BATCH];
-                return new ProducerCheck.Duplicate(lastOffset - delta, lastOffset, batches[i * LONGS_PER_BATCH + 1]);
+        for (int at = 0; at < length; at += LONGS_PER_BATCH) {
+            int delta = (int) known[at + 2];
+            if ((int) (known[at + 2] >> 32) == last && sequenceBefore(last, delta) == first) {
+                return new ProducerCheck.Duplicate(known[at] - delta, known[at], known[at + 1]);
             }
         }
         return null;
