@@ -14,6 +14,14 @@ final class Draft {
 
     private final Host[] old;
     private final int sources;
+    /**
+     * Filters with a bit for each old host, each planned host and each planned rack, modulo 64. A clear bit is a sure
+     * no. In a large cluster, each object that a search reads is a cache miss, and these spare it the arrays.
+     */
+    private final long oldHostBits;
+
+    private long hostBits;
+    private long rackBits;
     private Replica[] replicas;
     private Host leader;
     private int copies;
@@ -25,8 +33,10 @@ final class Draft {
         this.topic = topic;
         size = Math.max(0, state.bytes());
         old = hosts.toArray(new Host[0]);
+        replicas = hosts.stream().map(host -> new Replica(this, host, false)).toArray(Replica[]::new);
+        updateFilters();
+        oldHostBits = hostBits;
         sources = (int) hosts.stream().filter(this::isSource).count();
-        replicas = hosts.stream().map(host -> new Replica(this, host)).toArray(Replica[]::new);
         leader = old[0];
         hosts.forEach(host -> count(host, 1));
     }
@@ -89,6 +99,9 @@ final class Draft {
     }
 
     boolean wasOn(Host host) {
+        if ((oldHostBits & bit(host.index)) == 0) {
+            return false;
+        }
         for (Host each : old) {
             if (each == host) {
                 return true;
@@ -98,6 +111,9 @@ final class Draft {
     }
 
     boolean isOn(Host host) {
+        if ((hostBits & bit(host.index)) == 0) {
+            return false;
+        }
         for (Replica replica : replicas) {
             if (replica.host() == host) {
                 return true;
@@ -107,6 +123,9 @@ final class Draft {
     }
 
     int replicasInRackOf(Host host) {
+        if ((rackBits & bit(host.rack)) == 0) {
+            return 0;
+        }
         int count = 0;
         for (Replica replica : replicas) {
             count += replica.host().rack == host.rack ? 1 : 0;
@@ -139,14 +158,16 @@ final class Draft {
 
     Replica add(Host host) {
         replicas = Arrays.copyOf(replicas, replicas.length + 1);
-        replicas[replicas.length - 1] = new Replica(this, host);
+        replicas[replicas.length - 1] = new Replica(this, host, !wasOn(host));
         count(host, 1);
+        updateFilters();
         return replicas[replicas.length - 1];
     }
 
     void remove(Replica replica) {
         replicas = Stream.of(replicas).filter(each -> each != replica).toArray(Replica[]::new);
         count(replica.host(), -1);
+        updateFilters();
         if (leader == replica.host()) {
             leader = replicas[0].host();
         }
@@ -155,6 +176,7 @@ final class Draft {
     void moved(Host from, Host to) {
         count(from, -1);
         count(to, 1);
+        updateFilters();
         if (leader == from) {
             leader = to;
         }
@@ -164,6 +186,22 @@ final class Draft {
         boolean copy = !wasOn(host);
         host.add(sign * size, copy);
         copies += copy ? sign : 0;
+    }
+
+    private void updateFilters() {
+        hostBits = 0;
+        rackBits = 0;
+        for (Replica replica : replicas) {
+            hostBits |= bit(replica.host().index);
+            rackBits |= bit(replica.host().rack);
+        }
+        for (Replica replica : replicas) {
+            replica.updateClosedRacks();
+        }
+    }
+
+    private static long bit(int index) {
+        return 1L << (index % Long.SIZE);
     }
 
     /** Returns the reassignment, if anything has changed. Followers that stay keep their order. */

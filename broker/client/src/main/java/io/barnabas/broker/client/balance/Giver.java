@@ -39,7 +39,20 @@ final class Giver {
         words = Math.floorDiv(tally.hosts() - 1, Long.SIZE) + 1;
         mayFit = new long[size * words];
         Arrays.fill(mayFit, -1L);
+        for (int position = 0; position < size; position++) {
+            ruleOutClosedRacks(position);
+        }
         budget.spend(size);
+    }
+
+    /** A group is rare in the racks that its pieces cannot enter, so these steps would look best, and all be tried. */
+    private void ruleOutClosedRacks(int position) {
+        for (long racks = pieces[position].closedRacks(); racks != 0; racks &= racks - 1) {
+            long[] closed = tally.hostsInRack(Long.numberOfTrailingZeros(racks));
+            for (int word = 0; word < closed.length; word++) {
+                mayFit[position * words + word] &= ~closed[word];
+            }
+        }
     }
 
     /**

@@ -1,9 +1,8 @@
 package io.barnabas.broker.client.balance;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,10 +33,10 @@ final class HostCycles {
     private final int[] parent;
     private final int[] groupOfEdge;
     private final int[] walk;
-    /** More cycles are likely in the groups of the last one. Each would otherwise wait for a pass over all groups. */
-    private final Set<Integer> lastGroups = new LinkedHashSet<>();
+    /** During a look at a group, by host: its distance less its count, which is the length of a path that leaves it. */
+    private final long[] departure;
 
-    private final Deque<Integer> outOfTurn = new ArrayDeque<>();
+    private final GroupQueue queue;
     private boolean relaxed;
 
     private record Edge(int group, Host from, Host to) {}
@@ -51,6 +50,8 @@ final class HostCycles {
         parent = new int[root + 1];
         groupOfEdge = new int[root + 1];
         walk = new int[root + 1];
+        departure = new long[root];
+        queue = new GroupQueue(tally.groups());
         Arrays.fill(parent, NONE);
     }
 
@@ -61,27 +62,26 @@ final class HostCycles {
     /** Ends when all counts are within one, or when no group shortens a path, which proves that no cycle is left. */
     private void search() {
         Tally.Cost ideal = tally.idealCost();
-        int next = 0;
-        int quietGroups = 0;
-        while (quietGroups < tally.groups() && ideal.isBelow(tally.cost().withoutMoves()) && budget.lasts()) {
-            boolean inTurn = outOfTurn.isEmpty();
-            relaxed = false;
-            lookAtTotals();
-            lookAtGroup(inTurn ? next : outOfTurn.removeFirst());
-            if (inTurn) {
-                next = (next + 1) % tally.groups();
-                quietGroups++;
+        relaxed = true;
+        while (ideal.isBelow(tally.cost().withoutMoves()) && budget.lasts()) {
+            int group = queue.next();
+            if (group == GroupQueue.END) {
+                return;
             }
+            // The edges of the root can shorten a path only after a change.
             if (relaxed) {
-                quietGroups = 0;
+                relaxed = false;
+                lookAtTotals();
+            }
+            lookAtGroup(group);
+            if (relaxed) {
+                queue.helped(group);
                 int onCycle = findCycle();
                 if (onCycle != NONE) {
                     cancel(edgesOfCycleAt(onCycle));
                 }
-                if (inTurn || onCycle != NONE) {
-                    outOfTurn.clear();
-                    outOfTurn.addAll(lastGroups);
-                }
+            } else {
+                queue.didNotHelp(group);
             }
         }
     }
@@ -98,34 +98,30 @@ final class HostCycles {
     /** The cost of a route depends only on its ends, so the best start that reaches a host is all that matters. */
     private void lookAtGroup(int group) {
         routes.begin(group);
+        for (int index = 0; index < root; index++) {
+            departure[index] = distance[index] - tally.count(group, index);
+        }
         for (Host start = bestStart(group); start != null; start = bestStart(group)) {
             int from = start.index;
-            long departure = departure(group, start);
-            routes.visitAll(start, to -> relax(from, to.index, departure + tally.count(group, to) + 1, group));
+            routes.visitAll(start, to -> relax(from, to.index, departure[from] + tally.count(group, to) + 1, group));
         }
     }
 
     /** Returns null if no start is left that could shorten a path. */
     private Host bestStart(int group) {
         budget.spend(tally.hosts());
-        Host best = null;
+        int best = NONE;
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
-        for (Host host : tally.open) {
-            if (!routes.hasReached(host)) {
-                long departure = departure(group, host);
-                most = Math.max(most, departure);
-                if (departure < least && tally.count(group, host) > 0) {
-                    best = host;
-                    least = departure;
-                }
+        BitSet unreached = routes.unreached();
+        for (int index = unreached.nextSetBit(0); index >= 0; index = unreached.nextSetBit(index + 1)) {
+            most = Math.max(most, departure[index]);
+            if (departure[index] < least && tally.count(group, index) > 0) {
+                best = index;
+                least = departure[index];
             }
         }
-        return best != null && least + 1 < most ? best : null;
-    }
-
-    private long departure(int group, Host host) {
-        return distance[host.index] - tally.count(group, host);
+        return best != NONE && least + 1 < most ? tally.host(best) : null;
     }
 
     private void relax(int from, int to, long length, int group) {
@@ -166,8 +162,8 @@ final class HostCycles {
     }
 
     private void cancel(List<Edge> edges) {
-        lastGroups.clear();
-        edges.forEach(edge -> lastGroups.add(edge.group));
+        Set<Integer> groups = new LinkedHashSet<>();
+        edges.forEach(edge -> groups.add(edge.group));
         int smallestCell = edges.stream()
                 .mapToInt(edge -> tally.count(edge.group, edge.from))
                 .min()
@@ -177,7 +173,9 @@ final class HostCycles {
         for (int i = 0; taken && i < smallestCell / PIECES_PER_REPEAT && budget.lasts(); i++) {
             taken = take(edges, piece -> {});
         }
-        lastGroups.forEach(routes::forget);
+        groups.forEach(routes::forget);
+        // More cycles are likely in these groups. Each would otherwise wait for a whole pass.
+        queue.putFirst(groups);
         // The edges may be gone. The distances can stay, because the search works from any.
         Arrays.fill(parent, NONE);
     }

@@ -31,6 +31,11 @@ final class Leadership extends Piece {
         }
     }
 
+    @Override
+    long closedRacks() {
+        return 0;
+    }
+
     private boolean isLoose() {
         return draft.isBalanced() || !draft.isOn(draft.oldLeader());
     }

@@ -24,6 +24,9 @@ abstract class Piece {
     /** Sets {@code result} to the candidates worth asking {@link #canGo} about. Both hold indexes of hosts. */
     abstract void narrow(BitSet candidates, BitSet result);
 
+    /** Returns a bit for racks, among the first 64, to which it surely cannot go. It reads no other object. */
+    abstract long closedRacks();
+
     /** Takes the step without a check. Only {@link Tally#move} calls this. */
     abstract void go(Host to);
 

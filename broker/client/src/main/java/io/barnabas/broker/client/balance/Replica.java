@@ -6,11 +6,16 @@ import java.util.BitSet;
 final class Replica extends Piece {
     final Draft draft;
     private Host host;
+    /** Whether its host has no replica of the partition yet. */
+    private boolean isCopy;
 
-    Replica(Draft draft, Host host) {
+    private long closedRacks;
+
+    Replica(Draft draft, Host host, boolean isCopy) {
         super(draft.topic);
         this.draft = draft;
         this.host = host;
+        this.isCopy = isCopy;
     }
 
     @Override
@@ -40,29 +45,51 @@ final class Replica extends Piece {
         }
     }
 
+    @Override
+    long closedRacks() {
+        return closedRacks;
+    }
+
+    /** Must be called when a replica of the partition has come, gone or moved. */
+    void updateClosedRacks() {
+        closedRacks = 0;
+        for (int i = 0; i < draft.factor(); i++) {
+            Host other = draft.host(i);
+            if (other.rack < Long.SIZE && !keepsRacksApart(other)) {
+                closedRacks |= 1L << other.rack;
+            }
+        }
+    }
+
     boolean lacksOnlyRoomOn(Host to) {
         return !to.hasRoomFor(size()) && isLoose() && keepsRacksApart(to) && !draft.isOn(to);
     }
 
     /** Tells whether it may move just to even things out. A copy that is only planned can always go elsewhere. */
     boolean isLoose() {
-        return host.open && (!draft.wasOn(host) || (draft.isBalanced() && !draft.dependsOn(host)));
+        return host.open && ((draft.isBalanced() && !draft.dependsOn(host)) || isCopy);
     }
 
     boolean keepsRacksApart(Host to) {
-        return to.rack == host.rack || draft.replicasInRackOf(to) < draft.replicasInRackOf(host);
+        if (to.rack == host.rack) {
+            return true;
+        }
+        int there = draft.replicasInRackOf(to);
+        return there == 0 || there < draft.replicasInRackOf(host);
     }
 
     @Override
     void go(Host to) {
         Host from = host;
         host = to;
+        isCopy = !draft.wasOn(to);
         draft.moved(from, to);
     }
 
     @Override
     int price(Host at) {
-        return draft.wasOn(at) ? 0 : 1;
+        boolean copy = at == host ? isCopy : !draft.wasOn(at);
+        return copy ? 1 : 0;
     }
 
     @Override

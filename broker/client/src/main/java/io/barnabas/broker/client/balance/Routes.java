@@ -51,6 +51,11 @@ final class Routes {
         return !unreached.get(host.index);
     }
 
+    /** Returns the indexes of the open hosts that have not been reached. The caller must not change them. */
+    BitSet unreached() {
+        return unreached;
+    }
+
     /** Rules out a piece whose step was allowed alone, but not with the rest of its chain. */
     void bar(Piece piece) {
         barred.add(piece);

@@ -19,6 +19,7 @@ final class Tally {
     private final int[][] counts;
 
     private final BitSet openIndexes = new BitSet();
+    private final long[][] hostsByRack;
     private final int[] totals;
     private long hostSquares;
     private long cellSquares;
@@ -53,8 +54,10 @@ final class Tally {
         counts = new int[hosts.size()][groups];
         open.forEach(host -> openIndexes.set(host.index));
         totals = new int[hosts.size()];
-        for (int i = 0; i < hosts.size(); i++) {
+        hostsByRack = new long[hosts.size()][];
+        for (Host host : hosts) {
             cellsByHost.add(new ArrayList<>());
+            hostsByRack[host.rack] = host.rackMates.toLongArray();
         }
     }
 
@@ -71,6 +74,11 @@ final class Tally {
         return openIndexes;
     }
 
+    /** Returns a bit for the index of each host of the rack. The caller must not change them. */
+    long[] hostsInRack(int rack) {
+        return hostsByRack[rack];
+    }
+
     Host host(int index) {
         return hosts.get(index);
     }
@@ -80,7 +88,11 @@ final class Tally {
     }
 
     int count(int group, Host host) {
-        return counts[host.index][group];
+        return count(group, host.index);
+    }
+
+    int count(int group, int hostIndex) {
+        return counts[hostIndex][group];
     }
 
     /** Returns null if the host has never had a piece of the group. */

@@ -23,6 +23,8 @@ record LargeLayouts(
     static final LargeLayouts UNEQUAL_SIZES = new LargeLayouts("unequal sizes", 100, id -> id % 5, topic -> 3, true);
     static final LargeLayouts UNEQUAL_RACKS = new LargeLayouts(
             "unequal racks and factors", 100, id -> "0000011122".charAt(id % 10) - '0', topic -> 1 + topic % 3, false);
+    static final LargeLayouts UNEQUAL_RACKS_AND_SIZES = new LargeLayouts(
+            "unequal racks, factors and sizes", 100, UNEQUAL_RACKS.rackOfBroker, UNEQUAL_RACKS.factorOfTopic, true);
 
     Layout with(int partitionCount) {
         Random random = new Random(1);

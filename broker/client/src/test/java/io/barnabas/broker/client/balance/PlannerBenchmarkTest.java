@@ -23,7 +23,8 @@ class PlannerBenchmarkTest {
                 LargeLayouts.UNEQUAL_SIZES,
                 LargeLayouts.ONE_TOPIC,
                 LargeLayouts.TOPICS_OF_1,
-                LargeLayouts.UNEQUAL_RACKS);
+                LargeLayouts.UNEQUAL_RACKS,
+                LargeLayouts.UNEQUAL_RACKS_AND_SIZES);
         double worst = 0;
         for (LargeLayouts cluster : clusters) {
             // The least time, because a cold compiler would slow down the small cluster and flatter the ratio.
