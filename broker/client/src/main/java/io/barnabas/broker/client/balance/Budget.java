@@ -1,6 +1,6 @@
 package io.barnabas.broker.client.balance;
 
-/** The work that a search may still do. It counts looks at pieces and hosts, not time, so that plans repeat. */
+/** The work that a search may still do. It counts looks at movables and brokers, not time, so that plans repeat. */
 final class Budget {
     private final Budget whole;
     private long left;
@@ -11,8 +11,8 @@ final class Budget {
     }
 
     /** Returns several times what the largest clusters of the benchmark need, and plenty for small ones. */
-    static Budget forCluster(int replicas, int hosts) {
-        return new Budget(null, 20_000_000 + 10L * replicas * (hosts + 100));
+    static Budget forCluster(int replicas, int brokers) {
+        return new Budget(null, 20_000_000 + 10L * replicas * (brokers + 100));
     }
 
     /** Returns a budget of at most that many looks, which count for this one too. */

@@ -22,22 +22,22 @@ final class ByteSwaps {
 
     private static final int ANY_TOPIC = -1;
 
-    private final Board board;
+    private final Cluster cluster;
     private final Budget budget;
-    /** The replicas that have bytes, the largest first. Lists are dropped when their host changes. */
-    private final Map<Host, List<Replica>> largestFirst = new HashMap<>();
+    /** The replicas that have bytes, the largest first. Lists are dropped when their broker changes. */
+    private final Map<Broker, List<Replica>> largestFirst = new HashMap<>();
 
     private Tolerance tolerance = BEGIN;
 
     /**
      * What is worth copying.
      *
-     * @param gapShare two hosts may differ by this share of the fuller one's bytes, or by {@code gapBytes}
+     * @param gapShare two brokers may differ by this share of the fuller one's bytes, or by {@code gapBytes}
      * @param margin a swap must shift this share of the large replica and {@code shiftBytes}, and this share less
      *     than the gap, or it would only turn the gap around
      */
     private record Tolerance(double gapShare, long gapBytes, double margin, long shiftBytes) {
-        boolean isExceeded(Host full, Host empty) {
+        boolean isExceeded(Broker full, Broker empty) {
             return full.bytes() - empty.bytes() > Math.max(gapBytes, (long) (gapShare * (double) full.bytes()));
         }
 
@@ -58,9 +58,9 @@ final class ByteSwaps {
                 Comparator.comparingLong(Offer::size).thenComparingInt(Offer::number);
     }
 
-    ByteSwaps(Board board) {
-        this.board = board;
-        budget = board.newBudget();
+    ByteSwaps(Cluster cluster) {
+        this.cluster = cluster;
+        budget = cluster.newBudget();
     }
 
     /** Swaps until nothing is worth it, and returns whether anything was. */
@@ -83,19 +83,19 @@ final class ByteSwaps {
         return swapped;
     }
 
-    /** Lets each host, the fullest first, swap with the emptiest one that it can swap with. */
+    /** Lets each broker, the fullest first, swap with the emptiest one that it can swap with. */
     private boolean sweep(BitSet triedPairs) {
         boolean swapped = false;
-        List<Host> emptiestFirst = sorted(Comparator.comparingLong(Host::bytes));
-        for (Host full : sorted(Comparator.comparingLong(host -> -host.bytes()))) {
-            budget.spend(board.hosts.size());
-            for (Host empty : emptiestFirst) {
-                int pair = full.index * board.hosts.size() + empty.index;
+        List<Broker> emptiestFirst = sorted(Comparator.comparingLong(Broker::bytes));
+        for (Broker full : sorted(Comparator.comparingLong(broker -> -broker.bytes()))) {
+            budget.spend(cluster.brokers.size());
+            for (Broker empty : emptiestFirst) {
+                int pair = full.index * cluster.brokers.size() + empty.index;
                 if (tolerance.isExceeded(full, empty) && !triedPairs.get(pair) && budget.lasts()) {
                     triedPairs.set(pair);
                     if (swapBetween(full, empty)) {
                         swapped = true;
-                        emptiestFirst = sorted(Comparator.comparingLong(Host::bytes));
+                        emptiestFirst = sorted(Comparator.comparingLong(Broker::bytes));
                         break;
                     }
                 }
@@ -104,11 +104,11 @@ final class ByteSwaps {
         return swapped;
     }
 
-    private List<Host> sorted(Comparator<Host> order) {
-        return board.replicas.open.stream().sorted(order).toList();
+    private List<Broker> sorted(Comparator<Broker> order) {
+        return cluster.replicas.open.stream().sorted(order).toList();
     }
 
-    private boolean swapBetween(Host full, Host empty) {
+    private boolean swapBetween(Broker full, Broker empty) {
         Map<Kind, NavigableSet<Offer>> offers = new HashMap<>();
         boolean swapped = false;
         for (Replica large : largestFirst.computeIfAbsent(full, this::sortBySize)) {
@@ -132,8 +132,8 @@ final class ByteSwaps {
     }
 
     /** Returns the offer that comes closest to halving the gap, or null if none is worth it. */
-    private Replica partner(Replica large, Host empty, Map<Kind, NavigableSet<Offer>> offers) {
-        Host full = large.host();
+    private Replica partner(Replica large, Broker empty, Map<Kind, NavigableSet<Offer>> offers) {
+        Broker full = large.broker();
         long gap = full.bytes() - empty.bytes();
         long most = large.size() - tolerance.leastShift(large.size());
         long least = large.size() - tolerance.mostShift(gap);
@@ -162,7 +162,7 @@ final class ByteSwaps {
     }
 
     /** Drops the offers that earlier swaps have taken or ruled out. */
-    private Offer firstThatStands(Iterator<Offer> offers, Kind kind, Host to) {
+    private Offer firstThatStands(Iterator<Offer> offers, Kind kind, Broker to) {
         while (offers.hasNext()) {
             Offer offer = offers.next();
             if (offer.replica.canGo(to) && kinds(offer.replica, to).contains(kind)) {
@@ -173,16 +173,16 @@ final class ByteSwaps {
         return null;
     }
 
-    private NavigableSet<Offer> offers(Kind kind, Host from, Host to) {
-        Tally tally = board.replicas;
-        List<Piece> pieces = kind.topic == ANY_TOPIC ? tally.pieces(from) : tally.pieces(kind.topic, from);
-        budget.spend(pieces.size());
+    private NavigableSet<Offer> offers(Kind kind, Broker from, Broker to) {
+        Tally tally = cluster.replicas;
+        List<Movable> movables = kind.topic == ANY_TOPIC ? tally.movables(from) : tally.movables(kind.topic, from);
+        budget.spend(movables.size());
         NavigableSet<Offer> offers = new TreeSet<>(Offer.BY_SIZE);
-        for (Piece piece : pieces) {
-            if (piece instanceof Replica replica
+        for (Movable movable : movables) {
+            if (movable instanceof Replica replica
                     && replica.leads() == kind.leads
                     && (kind.topic != ANY_TOPIC || tally.canSpare(replica, to))
-                    && replica.draft.state.bytes() >= 0
+                    && replica.partition.state.bytes() >= 0
                     && replica.canGo(to)) {
                 offers.add(new Offer(replica.size(), offers.size(), replica));
             }
@@ -190,21 +190,21 @@ final class ByteSwaps {
         return offers;
     }
 
-    private List<Replica> sortBySize(Host host) {
-        List<Replica> replicas = new ArrayList<>(board.replicasOn(host));
+    private List<Replica> sortBySize(Broker broker) {
+        List<Replica> replicas = new ArrayList<>(cluster.replicasOn(broker));
         budget.spend(replicas.size());
         replicas.removeIf(replica -> replica.size() == 0);
         replicas.sort(Comparator.comparingLong(replica -> -replica.size()));
         return replicas;
     }
 
-    private List<Kind> kinds(Replica replica, Host to) {
+    private List<Kind> kinds(Replica replica, Broker to) {
         Kind own = new Kind(replica.leads(), replica.group);
-        return board.replicas.canSpare(replica, to) ? List.of(own, new Kind(own.leads, ANY_TOPIC)) : List.of(own);
+        return cluster.replicas.canSpare(replica, to) ? List.of(own, new Kind(own.leads, ANY_TOPIC)) : List.of(own);
     }
 
-    private void send(Replica replica, Host to) {
-        replica.draft.because("Evens out the bytes.");
-        board.replicas.move(replica, to);
+    private void send(Replica replica, Broker to) {
+        replica.partition.because("Evens out the bytes.");
+        cluster.replicas.move(replica, to);
     }
 }

@@ -10,9 +10,9 @@ final class Chain {
     private final Tally tally;
     private final List<Step> steps = new ArrayList<>();
 
-    record Step(Piece piece, Host from, Host to) {
+    record Step(Movable movable, Broker from, Broker to) {
         boolean isAllowed() {
-            return piece.host() == from && piece.canGo(to);
+            return movable.broker() == from && movable.canGo(to);
         }
     }
 
@@ -24,21 +24,21 @@ final class Chain {
         steps.add(step);
     }
 
-    /** Takes the steps if each is allowed in its turn and the cost falls. Otherwise it names a piece to blame. */
-    boolean take(Supplier<Tally.Cost> cost, Consumer<Piece> blame) {
+    /** Takes the steps if each is allowed in its turn and the cost falls. Otherwise it names a movable to blame. */
+    boolean take(Supplier<Tally.Cost> cost, Consumer<Movable> blame) {
         Tally.Cost before = cost.get();
         int taken = 0;
         for (; taken < steps.size() && steps.get(taken).isAllowed(); taken++) {
-            tally.move(steps.get(taken).piece, steps.get(taken).to);
+            tally.move(steps.get(taken).movable, steps.get(taken).to);
         }
         if (taken == steps.size() && cost.get().isBelow(before)) {
             return true;
         }
         if (!steps.isEmpty()) {
-            blame.accept(steps.get(taken % steps.size()).piece);
+            blame.accept(steps.get(taken % steps.size()).movable);
         }
         while (--taken >= 0) {
-            tally.move(steps.get(taken).piece, steps.get(taken).from);
+            tally.move(steps.get(taken).movable, steps.get(taken).from);
         }
         return false;
     }

@@ -3,8 +3,8 @@ package io.barnabas.broker.client.balance;
 import java.util.BitSet;
 
 /**
- * Hands pieces from the fullest host to the emptiest that can take one, again and again. This does nearly all the
- * evening, and leaves the rest to {@link HostCycles}.
+ * Hands movables from the fullest broker to the emptiest that can take one, again and again. This does nearly all the
+ * evening, and leaves the rest to {@link BrokerCycles}.
  */
 final class DirectSteps {
     private static final int TOTALS = -1;
@@ -13,10 +13,10 @@ final class DirectSteps {
     private final Budget budget;
     private final int group;
     private final Limit limit;
-    private final Giver[] givers;
-    /** By giver: the hosts that can take none of its pieces. */
+    private final Candidates[] candidates;
+    /** By broker that gives: the brokers that can take none of its movables. */
     private final BitSet[] refusing;
-    /** By host: its count in the upper half, and its total, which breaks ties, in the lower. */
+    /** By broker: its count in the upper half, and its total, which breaks ties, in the lower. */
     private final long[] fullness;
 
     private final int[] open;
@@ -25,7 +25,7 @@ final class DirectSteps {
     enum Limit {
         ANY,
         WITHIN_RACKS,
-        /** Those that leave the group of the piece at least as even as it is. */
+        /** Those that leave the group of the movable at least as even as it is. */
         SPARE
     }
 
@@ -34,9 +34,9 @@ final class DirectSteps {
         this.budget = budget;
         this.group = group;
         this.limit = limit;
-        givers = new Giver[tally.hosts()];
-        refusing = new BitSet[tally.hosts()];
-        fullness = new long[tally.hosts()];
+        candidates = new Candidates[tally.brokers()];
+        refusing = new BitSet[tally.brokers()];
+        fullness = new long[tally.brokers()];
         open = tally.openIndexes().stream().toArray();
         tally.open.forEach(this::recount);
     }
@@ -45,7 +45,7 @@ final class DirectSteps {
         new DirectSteps(tally, budget, group, limit).run(Integer.MAX_VALUE);
     }
 
-    /** Returns the number of steps. A host gives only pieces that it had when it first gave. */
+    /** Returns the number of steps. A broker gives only movables that it had when it first gave. */
     static int forTotals(Tally tally, Budget budget, Limit limit) {
         return new DirectSteps(tally, budget, TOTALS, limit).run(Integer.MAX_VALUE);
     }
@@ -58,9 +58,9 @@ final class DirectSteps {
     private int run(int maxSteps) {
         int taken = 0;
         int least = tally.open.stream().mapToInt(this::count).min().orElse(0);
-        boolean[] done = new boolean[tally.hosts()];
+        boolean[] done = new boolean[tally.brokers()];
         while (taken < maxSteps && budget.lasts()) {
-            Host from = fullest(done);
+            Broker from = fullest(done);
             if (from == null || count(from) < least + 2) {
                 break;
             }
@@ -73,37 +73,37 @@ final class DirectSteps {
         return taken;
     }
 
-    private boolean giveOne(Host from) {
+    private boolean giveOne(Broker from) {
         if (refusing[from.index] == null) {
             refusing[from.index] = new BitSet();
             if (limit == Limit.WITHIN_RACKS) {
-                refusing[from.index].set(0, tally.hosts());
+                refusing[from.index].set(0, tally.brokers());
                 refusing[from.index].andNot(from.rackMates);
             }
         }
-        for (Host to = emptiest(from); to != null; to = emptiest(from)) {
-            Piece piece = giver(from).pick(to, limit == Limit.SPARE);
-            if (piece != null) {
-                tally.move(piece, to);
+        for (Broker to = emptiest(from); to != null; to = emptiest(from)) {
+            Movable movable = candidatesOf(from).pick(to, limit == Limit.SPARE);
+            if (movable != null) {
+                tally.move(movable, to);
                 recount(from);
                 recount(to);
                 return true;
             }
             refusing[from.index].set(to.index);
-            giver(from).addHopeless(refusing[from.index]);
+            candidatesOf(from).addHopeless(refusing[from.index]);
         }
         return false;
     }
 
-    private Giver giver(Host host) {
-        if (givers[host.index] == null) {
-            givers[host.index] =
-                    new Giver(tally, budget, host, group == TOTALS ? tally.pieces(host) : tally.pieces(group, host));
+    private Candidates candidatesOf(Broker broker) {
+        if (candidates[broker.index] == null) {
+            candidates[broker.index] = new Candidates(
+                    tally, budget, broker, group == TOTALS ? tally.movables(broker) : tally.movables(group, broker));
         }
-        return givers[host.index];
+        return candidates[broker.index];
     }
 
-    private Host fullest(boolean[] done) {
+    private Broker fullest(boolean[] done) {
         int best = -1;
         long most = -1;
         for (int index : open) {
@@ -112,10 +112,10 @@ final class DirectSteps {
                 most = fullness[index];
             }
         }
-        return best < 0 ? null : tally.host(best);
+        return best < 0 ? null : tally.broker(best);
     }
 
-    private Host emptiest(Host from) {
+    private Broker emptiest(Broker from) {
         budget.spend(open.length);
         long below = (count(from) - 1L) << Integer.SIZE;
         int best = -1;
@@ -125,14 +125,14 @@ final class DirectSteps {
                 below = fullness[index];
             }
         }
-        return best < 0 ? null : tally.host(best);
+        return best < 0 ? null : tally.broker(best);
     }
 
-    private int count(Host host) {
-        return group == TOTALS ? tally.total(host) : tally.count(group, host);
+    private int count(Broker broker) {
+        return group == TOTALS ? tally.total(broker) : tally.count(group, broker);
     }
 
-    private void recount(Host host) {
-        fullness[host.index] = ((long) count(host) << Integer.SIZE) + tally.total(host);
+    private void recount(Broker broker) {
+        fullness[broker.index] = ((long) count(broker) << Integer.SIZE) + tally.total(broker);
     }
 }

@@ -8,29 +8,30 @@ import java.util.Optional;
 final class DiskRelief {
     private DiskRelief() {}
 
-    static void run(Board board) {
-        for (Host host : board.hosts) {
-            if (host.excess() > 0 && host.state.up() && !host.state.leaving() && !relieve(board, host)) {
-                board.cannot(host, "Its disk is filling, and too few of its replicas can go elsewhere.");
+    static void run(Cluster cluster) {
+        for (Broker broker : cluster.brokers) {
+            if (broker.excess() > 0 && broker.state.up() && !broker.state.leaving() && !relieve(cluster, broker)) {
+                cluster.cannot(broker, "Its disk is filling, and too few of its replicas can go elsewhere.");
             }
         }
     }
 
-    private static boolean relieve(Board board, Host host) {
-        List<Replica> largestFirst = board.replicasOn(host).stream()
-                .filter(replica -> replica.size() > 0 && replica.draft.canChange() && !replica.draft.dependsOn(host))
-                .filter(replica -> target(board, replica).isPresent())
+    private static boolean relieve(Cluster cluster, Broker broker) {
+        List<Replica> largestFirst = cluster.replicasOn(broker).stream()
+                .filter(replica ->
+                        replica.size() > 0 && replica.partition.canChange() && !replica.partition.dependsOn(broker))
+                .filter(replica -> target(cluster, replica).isPresent())
                 .sorted(Comparator.comparingLong(replica -> -replica.size()))
                 .toList();
-        long excess = host.excess();
+        long excess = broker.excess();
         long smaller = largestFirst.stream().mapToLong(Replica::size).sum();
         for (Replica replica : largestFirst) {
             smaller -= replica.size();
             if (excess > 0 && (replica.size() <= excess || smaller < excess)) {
-                Optional<Host> target = target(board, replica);
+                Optional<Broker> target = target(cluster, replica);
                 if (target.isPresent()) {
-                    replica.draft.because("The disk of broker " + host.id() + " is filling.");
-                    board.replicas.move(replica, target.get());
+                    replica.partition.because("The disk of broker " + broker.id() + " is filling.");
+                    cluster.replicas.move(replica, target.get());
                     excess -= replica.size();
                 }
             }
@@ -38,7 +39,7 @@ final class DiskRelief {
         return excess <= 0;
     }
 
-    private static Optional<Host> target(Board board, Replica replica) {
-        return Targets.forMove(board, replica, replica::keepsRacksApart);
+    private static Optional<Broker> target(Cluster cluster, Replica replica) {
+        return Targets.forMove(cluster, replica, replica::keepsRacksApart);
     }
 }

@@ -10,47 +10,47 @@ final class Evacuation {
     private Evacuation() {}
 
     /** Places the largest partitions first, while the disks have the most room. */
-    static void run(Board board) {
-        board.drafts.stream()
-                .filter(draft -> draft.replicas().stream()
-                        .anyMatch(replica -> replica.host().state.leaving()))
-                .sorted(Comparator.comparingLong(draft -> -draft.size))
-                .forEach(draft -> evacuate(board, draft));
+    static void run(Cluster cluster) {
+        cluster.partitions.stream()
+                .filter(partition -> partition.replicas().stream()
+                        .anyMatch(replica -> replica.broker().state.leaving()))
+                .sorted(Comparator.comparingLong(partition -> -partition.size))
+                .forEach(partition -> evacuate(cluster, partition));
     }
 
     /** The controller refuses a reassignment that names an unregistered broker, so all of these must go at once. */
-    static void replaceUnregistered(Board board, Draft draft) {
-        replace(board, draft, host -> !host.registered);
+    static void replaceUnregistered(Cluster cluster, Partition partition) {
+        replace(cluster, partition, broker -> !broker.registered);
     }
 
-    private static void evacuate(Board board, Draft draft) {
-        if (draft.isOffline()) {
-            board.cannot(draft, Targets.OFFLINE);
+    private static void evacuate(Cluster cluster, Partition partition) {
+        if (partition.isOffline()) {
+            cluster.cannot(partition, Targets.OFFLINE);
             return;
         }
-        Optional<String> lack = Targets.lack(board, draft, draft.unregistered());
+        Optional<String> lack = Targets.lack(cluster, partition, partition.unregistered());
         if (lack.isPresent()) {
-            board.cannot(draft, lack.get());
+            cluster.cannot(partition, lack.get());
             return;
         }
-        replaceUnregistered(board, draft);
-        replace(board, draft, host -> host.state.leaving());
+        replaceUnregistered(cluster, partition);
+        replace(cluster, partition, broker -> broker.state.leaving());
     }
 
-    private static void replace(Board board, Draft draft, Predicate<Host> mustGo) {
-        List<Replica> lostFirst = draft.replicas().stream()
-                .filter(replica -> mustGo.test(replica.host()))
-                .sorted(Comparator.comparing(replica -> draft.isSource(replica.host())))
+    private static void replace(Cluster cluster, Partition partition, Predicate<Broker> mustGo) {
+        List<Replica> lostFirst = partition.replicas().stream()
+                .filter(replica -> mustGo.test(replica.broker()))
+                .sorted(Comparator.comparing(replica -> partition.isSource(replica.broker())))
                 .toList();
         for (Replica replica : lostFirst) {
-            Optional<Host> target = Targets.forMove(board, replica, host -> true);
+            Optional<Broker> target = Targets.forMove(cluster, replica, broker -> true);
             if (target.isEmpty()) {
-                board.cannot(draft, Targets.lack(board, draft, 1).orElseThrow());
+                cluster.cannot(partition, Targets.lack(cluster, partition, 1).orElseThrow());
                 return;
             }
-            BrokerState broker = replica.host().state;
-            draft.because("Broker " + broker.id() + (broker.up() ? " is leaving." : " is gone."));
-            board.replicas.move(replica, target.get());
+            BrokerState state = replica.broker().state;
+            partition.because("Broker " + state.id() + (state.up() ? " is leaving." : " is gone."));
+            cluster.replicas.move(replica, target.get());
         }
     }
 }

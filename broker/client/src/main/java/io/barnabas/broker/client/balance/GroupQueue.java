@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.Deque;
 
 /**
- * Decides at which group {@link HostCycles} looks next.
+ * Decides at which group {@link BrokerCycles} looks next.
  *
  * <p>The last cycles run through few groups, and the more groups there are, the more passes it takes to find them. If
  * each pass looked at all groups, the time would grow with the square of their number. So a group that shortens no

@@ -14,38 +14,38 @@ final class Leaders {
     private Leaders() {}
 
     /** Gives the lead back to old leaders that have kept a replica, after replicas have taken it along. */
-    static void restore(Board board) {
-        for (Draft draft : board.drafts) {
-            if (draft.isOn(draft.oldLeader())) {
-                draft.leadFrom(draft.oldLeader());
+    static void restore(Cluster cluster) {
+        for (Partition partition : cluster.partitions) {
+            if (partition.isOn(partition.oldLeader())) {
+                partition.leadFrom(partition.oldLeader());
             }
         }
     }
 
     /** Evens out the preferred leaders by changing the order of replicas, which copies no records. */
-    static void reorder(Board board, Budget budget) {
-        budget.spend((long) SETUP_LOOKS * board.drafts.size());
-        Tally leaders = new Tally(board.hosts, 1);
-        board.drafts.forEach(draft -> leaders.add(new Leadership(draft)));
-        Evening.run(leaders, budget);
+    static void reorder(Cluster cluster, Budget budget) {
+        budget.spend((long) SETUP_LOOKS * cluster.partitions.size());
+        Tally leaders = new Tally(cluster.brokers, 1);
+        cluster.partitions.forEach(partition -> leaders.add(new Leadership(partition)));
+        EvenCounts.run(leaders, budget);
     }
 
     /**
      * Trades leading replicas for following ones where no order is even: a broker with many partitions of one replica
      * must lead them all. The counts of replicas stay as even as they are. Returns whether anything has changed.
      */
-    static boolean trade(Board board, Budget budget) {
-        int[] leaders = board.leaders();
-        List<Host> fewestFirst = board.replicas.open.stream()
-                .sorted(Comparator.comparingInt(host -> leaders[host.index]))
+    static boolean trade(Cluster cluster, Budget budget) {
+        int[] leaders = cluster.leaders();
+        List<Broker> fewestFirst = cluster.replicas.open.stream()
+                .sorted(Comparator.comparingInt(broker -> leaders[broker.index]))
                 .toList();
         boolean traded = false;
         for (int i = fewestFirst.size() - 1; i > 0; i--) {
-            Host from = fewestFirst.get(i);
-            for (Host to : fewestFirst.subList(0, i)) {
+            Broker from = fewestFirst.get(i);
+            for (Broker to : fewestFirst.subList(0, i)) {
                 if (leaders[from.index] - leaders[to.index] >= 2
                         && budget.lasts()
-                        && tradeOne(board, budget, from, to)) {
+                        && tradeOne(cluster, budget, from, to)) {
                     leaders[from.index]--;
                     leaders[to.index]++;
                     traded = true;
@@ -55,8 +55,8 @@ final class Leaders {
         return traded;
     }
 
-    private static boolean tradeOne(Board board, Budget budget, Host from, Host to) {
-        Tally tally = board.replicas;
+    private static boolean tradeOne(Cluster cluster, Budget budget, Broker from, Broker to) {
+        Tally tally = cluster.replicas;
         budget.spend(tally.total(from) + tally.total(to));
         Comparator<Replica> order = cheapestFirst(from);
         Map<Integer, Replica> followerByTopic = new HashMap<>();
@@ -72,13 +72,13 @@ final class Leaders {
         for (Replica leader : leaders) {
             boolean spare = tally.canSpare(leader, to);
             if (spare && tally.total(from) > tally.total(to)) {
-                send(board, leader, to);
+                send(cluster, leader, to);
                 return true;
             }
             Replica follower = first(order, followerByTopic.get(leader.group), spare ? spareFollower : null);
             if (follower != null) {
-                send(board, leader, to);
-                send(board, follower, from);
+                send(cluster, leader, to);
+                send(cluster, follower, from);
                 return true;
             }
         }
@@ -86,11 +86,11 @@ final class Leaders {
     }
 
     /** Returns the replicas in that role that may go. */
-    private static List<Replica> offers(Tally tally, Host from, Host to, boolean leading) {
+    private static List<Replica> offers(Tally tally, Broker from, Broker to, boolean leading) {
         List<Replica> offers = new ArrayList<>();
-        for (Tally.Cell cell : tally.cells(from)) {
-            for (Piece piece : cell.pieces()) {
-                if (piece instanceof Replica replica && replica.leads() == leading && replica.canGo(to)) {
+        for (Tally.Bucket bucket : tally.buckets(from)) {
+            for (Movable movable : bucket.movables()) {
+                if (movable instanceof Replica replica && replica.leads() == leading && replica.canGo(to)) {
                     offers.add(replica);
                 }
             }
@@ -98,7 +98,7 @@ final class Leaders {
         return offers;
     }
 
-    private static Comparator<Replica> cheapestFirst(Host to) {
+    private static Comparator<Replica> cheapestFirst(Broker to) {
         return Comparator.comparingInt((Replica replica) -> replica.priceOfStep(to))
                 .thenComparingLong(Replica::size);
     }
@@ -107,8 +107,8 @@ final class Leaders {
         return one == null || (other != null && order.compare(other, one) < 0) ? other : one;
     }
 
-    private static void send(Board board, Replica replica, Host to) {
-        replica.draft.because("Evens out the leaders.");
-        board.replicas.move(replica, to);
+    private static void send(Cluster cluster, Replica replica, Broker to) {
+        replica.partition.because("Evens out the leaders.");
+        cluster.replicas.move(replica, to);
     }
 }

@@ -2,31 +2,31 @@ package io.barnabas.broker.client.balance;
 
 import java.util.BitSet;
 
-/** The first place among the replicas of a {@link Draft}. It goes from one of them to another without a copy. */
-final class Leadership extends Piece {
-    private final Draft draft;
+/** The first place among the replicas of a {@link Partition}. It goes from one of them to another without a copy. */
+final class Leadership extends Movable {
+    private final Partition partition;
 
-    Leadership(Draft draft) {
+    Leadership(Partition partition) {
         super(0);
-        this.draft = draft;
+        this.partition = partition;
     }
 
     @Override
-    Host host() {
-        return draft.leader();
+    Broker broker() {
+        return partition.leader();
     }
 
     @Override
-    boolean canGo(Host to) {
-        return draft.isOn(to) && to != host() && to.open && isLoose();
+    boolean canGo(Broker to) {
+        return partition.isOn(to) && to != broker() && to.open && isLoose();
     }
 
     @Override
     void narrow(BitSet candidates, BitSet result) {
         result.clear();
-        for (int i = 0; i < draft.factor(); i++) {
-            if (candidates.get(draft.host(i).index)) {
-                result.set(draft.host(i).index);
+        for (int i = 0; i < partition.factor(); i++) {
+            if (candidates.get(partition.broker(i).index)) {
+                result.set(partition.broker(i).index);
             }
         }
     }
@@ -37,22 +37,22 @@ final class Leadership extends Piece {
     }
 
     private boolean isLoose() {
-        return draft.isBalanced() || !draft.isOn(draft.oldLeader());
+        return partition.isBalanced() || !partition.isOn(partition.oldLeader());
     }
 
     @Override
-    void go(Host to) {
-        draft.leadFrom(to);
+    void go(Broker to) {
+        partition.leadFrom(to);
     }
 
     @Override
-    int price(Host at) {
-        return at == draft.oldLeader() ? 0 : 1;
+    int price(Broker at) {
+        return at == partition.oldLeader() ? 0 : 1;
     }
 
     @Override
     boolean mayGoForFree() {
-        return host() != draft.oldLeader();
+        return broker() != partition.oldLeader();
     }
 
     @Override

@@ -21,19 +21,19 @@ public final class Planner {
     }
 
     public static Plan balance(Layout layout, DiskLimits limits) {
-        Board board = new Board(layout, limits);
-        Evacuation.run(board);
-        DiskRelief.run(board);
-        board.drafts.forEach(Draft::takePartInBalance);
-        RackSpread.run(board);
-        Budget forLeaders = board.newBudget();
-        evenOut(board, forLeaders);
-        ByteSwaps bytes = new ByteSwaps(board);
-        while (Leaders.trade(board, forLeaders) || bytes.run()) {
-            Leaders.reorder(board, forLeaders);
+        Cluster cluster = new Cluster(layout, limits);
+        Evacuation.run(cluster);
+        DiskRelief.run(cluster);
+        cluster.partitions.forEach(Partition::takePartInBalance);
+        RackSpread.run(cluster);
+        Budget forLeaders = cluster.newBudget();
+        evenOut(cluster, forLeaders);
+        ByteSwaps bytes = new ByteSwaps(cluster);
+        while (Leaders.trade(cluster, forLeaders) || bytes.run()) {
+            Leaders.reorder(cluster, forLeaders);
         }
-        reportLackOfRoom(board);
-        return board.plan();
+        reportLackOfRoom(cluster);
+        return cluster.plan();
     }
 
     /** Moves only what must move: the replicas of leaving brokers, and enough of those on a filling disk. */
@@ -42,11 +42,11 @@ public final class Planner {
     }
 
     public static Plan repair(Layout layout, DiskLimits limits) {
-        Board board = new Board(layout, limits);
-        Evacuation.run(board);
-        DiskRelief.run(board);
-        evenOutCopies(board);
-        return board.plan();
+        Cluster cluster = new Cluster(layout, limits);
+        Evacuation.run(cluster);
+        DiskRelief.run(cluster);
+        evenOutCopies(cluster);
+        return cluster.plan();
     }
 
     /**
@@ -58,42 +58,44 @@ public final class Planner {
         if (replicasByTopic.values().stream().anyMatch(replicas -> replicas < 1)) {
             throw new IllegalArgumentException("A partition needs at least one replica.");
         }
-        Board board = new Board(layout, DiskLimits.DEFAULT);
-        for (Draft draft : board.drafts) {
-            Integer wanted = replicasByTopic.get(draft.state.topic());
+        Cluster cluster = new Cluster(layout, DiskLimits.DEFAULT);
+        for (Partition partition : cluster.partitions) {
+            Integer wanted = replicasByTopic.get(partition.state.topic());
             if (wanted != null) {
-                Resizing.run(board, draft, wanted);
+                Resizing.run(cluster, partition, wanted);
             }
         }
-        evenOutCopies(board);
-        return board.plan();
+        evenOutCopies(cluster);
+        return cluster.plan();
     }
 
     /** Outside a balance, only the copies that are planned anyway can go elsewhere. */
-    private static void evenOutCopies(Board board) {
-        if (board.drafts.stream().anyMatch(Draft::hasCopies)) {
-            evenOut(board, board.newBudget());
+    private static void evenOutCopies(Cluster cluster) {
+        if (cluster.partitions.stream().anyMatch(Partition::hasCopies)) {
+            evenOut(cluster, cluster.newBudget());
         }
     }
 
-    private static void evenOut(Board board, Budget forLeaders) {
-        Evening.run(board.replicas, board.newBudget());
-        Leaders.restore(board);
-        Leaders.reorder(board, forLeaders);
+    private static void evenOut(Cluster cluster, Budget forLeaders) {
+        EvenCounts.run(cluster.replicas, cluster.newBudget());
+        Leaders.restore(cluster);
+        Leaders.reorder(cluster, forLeaders);
     }
 
-    private static void reportLackOfRoom(Board board) {
-        Tally tally = board.replicas;
-        long largest =
-                board.drafts.stream().mapToLong(draft -> draft.size).max().orElse(0);
-        Map<Host, List<Replica>> replicas = new HashMap<>();
-        for (Host host : tally.open) {
-            if (!host.hasRoomFor(largest)
+    private static void reportLackOfRoom(Cluster cluster) {
+        Tally tally = cluster.replicas;
+        long largest = cluster.partitions.stream()
+                .mapToLong(partition -> partition.size)
+                .max()
+                .orElse(0);
+        Map<Broker, List<Replica>> replicas = new HashMap<>();
+        for (Broker broker : tally.open) {
+            if (!broker.hasRoomFor(largest)
                     && tally.open.stream()
-                            .filter(fuller -> tally.total(fuller) >= tally.total(host) + 2)
-                            .flatMap(fuller -> replicas.computeIfAbsent(fuller, board::replicasOn).stream())
-                            .anyMatch(replica -> replica.lacksOnlyRoomOn(host))) {
-                board.cannot(host, "Its disk has no room for its share of the replicas.");
+                            .filter(fuller -> tally.total(fuller) >= tally.total(broker) + 2)
+                            .flatMap(fuller -> replicas.computeIfAbsent(fuller, cluster::replicasOn).stream())
+                            .anyMatch(replica -> replica.lacksOnlyRoomOn(broker))) {
+                cluster.cannot(broker, "Its disk has no room for its share of the replicas.");
             }
         }
     }

@@ -4,15 +4,15 @@ package io.barnabas.broker.client.balance;
 final class RackSpread {
     private RackSpread() {}
 
-    static void run(Board board) {
-        for (Draft draft : board.drafts) {
-            for (Replica replica : draft.replicas()) {
-                int together = draft.replicasInRackOf(replica.host());
+    static void run(Cluster cluster) {
+        for (Partition partition : cluster.partitions) {
+            for (Replica replica : partition.replicas()) {
+                int together = partition.replicasInRackOf(replica.broker());
                 if (together > 1 && replica.isLoose()) {
-                    Targets.forMove(board, replica, host -> draft.replicasInRackOf(host) < together - 1)
+                    Targets.forMove(cluster, replica, broker -> partition.replicasInRackOf(broker) < together - 1)
                             .ifPresent(target -> {
-                                draft.because("Spreads the replicas over more racks.");
-                                board.replicas.move(replica, target);
+                                partition.because("Spreads the replicas over more racks.");
+                                cluster.replicas.move(replica, target);
                             });
                 }
             }

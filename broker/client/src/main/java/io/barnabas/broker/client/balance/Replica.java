@@ -2,34 +2,34 @@ package io.barnabas.broker.client.balance;
 
 import java.util.BitSet;
 
-/** One replica of a {@link Draft}, with the rules for where it may go. */
-final class Replica extends Piece {
-    final Draft draft;
-    private Host host;
-    /** Whether its host has no replica of the partition yet. */
+/** One replica of a {@link Partition}, with the rules for where it may go. */
+final class Replica extends Movable {
+    final Partition partition;
+    private Broker broker;
+    /** Whether its broker has no replica of the partition yet. */
     private boolean isCopy;
 
     private long closedRacks;
 
-    Replica(Draft draft, Host host, boolean isCopy) {
-        super(draft.topic);
-        this.draft = draft;
-        this.host = host;
+    Replica(Partition partition, Broker broker, boolean isCopy) {
+        super(partition.topic);
+        this.partition = partition;
+        this.broker = broker;
         this.isCopy = isCopy;
     }
 
     @Override
-    Host host() {
-        return host;
+    Broker broker() {
+        return broker;
     }
 
     boolean leads() {
-        return draft.leader() == host;
+        return partition.leader() == broker;
     }
 
     @Override
-    boolean canGo(Host to) {
-        return isLoose() && keepsRacksApart(to) && draft.fitsOn(to);
+    boolean canGo(Broker to) {
+        return isLoose() && keepsRacksApart(to) && partition.fitsOn(to);
     }
 
     @Override
@@ -37,9 +37,9 @@ final class Replica extends Piece {
         result.clear();
         if (isLoose()) {
             result.or(candidates);
-            for (int i = 0; i < draft.factor(); i++) {
-                if (!keepsRacksApart(draft.host(i))) {
-                    result.andNot(draft.host(i).rackMates);
+            for (int i = 0; i < partition.factor(); i++) {
+                if (!keepsRacksApart(partition.broker(i))) {
+                    result.andNot(partition.broker(i).rackMates);
                 }
             }
         }
@@ -53,52 +53,52 @@ final class Replica extends Piece {
     /** Must be called when a replica of the partition has come, gone or moved. */
     void updateClosedRacks() {
         closedRacks = 0;
-        for (int i = 0; i < draft.factor(); i++) {
-            Host other = draft.host(i);
+        for (int i = 0; i < partition.factor(); i++) {
+            Broker other = partition.broker(i);
             if (other.rack < Long.SIZE && !keepsRacksApart(other)) {
                 closedRacks |= 1L << other.rack;
             }
         }
     }
 
-    boolean lacksOnlyRoomOn(Host to) {
-        return !to.hasRoomFor(size()) && isLoose() && keepsRacksApart(to) && !draft.isOn(to);
+    boolean lacksOnlyRoomOn(Broker to) {
+        return !to.hasRoomFor(size()) && isLoose() && keepsRacksApart(to) && !partition.isOn(to);
     }
 
     /** Tells whether it may move just to even things out. A copy that is only planned can always go elsewhere. */
     boolean isLoose() {
-        return host.open && ((draft.isBalanced() && !draft.dependsOn(host)) || isCopy);
+        return broker.open && ((partition.isBalanced() && !partition.dependsOn(broker)) || isCopy);
     }
 
-    boolean keepsRacksApart(Host to) {
-        if (to.rack == host.rack) {
+    boolean keepsRacksApart(Broker to) {
+        if (to.rack == broker.rack) {
             return true;
         }
-        int there = draft.replicasInRackOf(to);
-        return there == 0 || there < draft.replicasInRackOf(host);
+        int there = partition.replicasInRackOf(to);
+        return there == 0 || there < partition.replicasInRackOf(broker);
     }
 
     @Override
-    void go(Host to) {
-        Host from = host;
-        host = to;
-        isCopy = !draft.wasOn(to);
-        draft.moved(from, to);
+    void go(Broker to) {
+        Broker from = broker;
+        broker = to;
+        isCopy = !partition.wasOn(to);
+        partition.moved(from, to);
     }
 
     @Override
-    int price(Host at) {
-        boolean copy = at == host ? isCopy : !draft.wasOn(at);
+    int price(Broker at) {
+        boolean copy = at == broker ? isCopy : !partition.wasOn(at);
         return copy ? 1 : 0;
     }
 
     @Override
     boolean mayGoForFree() {
-        return draft.hasCopies();
+        return partition.hasCopies();
     }
 
     @Override
     long size() {
-        return draft.size;
+        return partition.size;
     }
 }

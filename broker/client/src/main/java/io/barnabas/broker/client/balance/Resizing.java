@@ -8,44 +8,46 @@ import java.util.Optional;
 final class Resizing {
     private Resizing() {}
 
-    static void run(Board board, Draft draft, int wanted) {
-        int present = draft.replicas().size();
+    static void run(Cluster cluster, Partition partition, int wanted) {
+        int present = partition.replicas().size();
         if (wanted == present) {
             return;
         }
-        if (draft.isOffline()) {
-            board.cannot(draft, wanted > present ? Targets.OFFLINE : "No in-sync replica is up, so none is dropped.");
+        if (partition.isOffline()) {
+            cluster.cannot(
+                    partition, wanted > present ? Targets.OFFLINE : "No in-sync replica is up, so none is dropped.");
             return;
         }
-        Optional<String> lack = Targets.lack(board, draft, wanted - (present - draft.unregistered()));
+        Optional<String> lack = Targets.lack(cluster, partition, wanted - (present - partition.unregistered()));
         if (lack.isPresent()) {
-            board.cannot(draft, lack.get());
+            cluster.cannot(partition, lack.get());
             return;
         }
-        draft.because((wanted > present ? "Raises" : "Lowers") + " the number of replicas to " + wanted + ".");
+        partition.because((wanted > present ? "Raises" : "Lowers") + " the number of replicas to " + wanted + ".");
         for (int count = present; count > wanted; count--) {
-            Replica replica = Collections.min(draft.replicas(), leastUsefulFirst(board, draft));
-            board.replicas.remove(replica);
-            draft.remove(replica);
+            Replica replica = Collections.min(partition.replicas(), leastUsefulFirst(cluster, partition));
+            cluster.replicas.remove(replica);
+            partition.remove(replica);
         }
-        Evacuation.replaceUnregistered(board, draft);
+        Evacuation.replaceUnregistered(cluster, partition);
         for (int count = present; count < wanted; count++) {
-            board.replicas.add(draft.add(Targets.forNew(board, draft).orElseThrow()));
+            cluster.replicas.add(
+                    partition.add(Targets.forNew(cluster, partition).orElseThrow()));
         }
     }
 
     /** Replicas that are up and in sync go last, so that one of them is always left. */
-    private static Comparator<Replica> leastUsefulFirst(Board board, Draft draft) {
+    private static Comparator<Replica> leastUsefulFirst(Cluster cluster, Partition partition) {
         return Comparator.comparing(
-                Replica::host,
-                Comparator.comparing(draft::isSource)
-                        .thenComparing(host -> host.registered)
-                        .thenComparing(host -> host.state.up())
-                        .thenComparing(host -> !host.state.leaving())
-                        .thenComparingInt(host -> -draft.replicasInRackOf(host))
-                        .thenComparing(host -> host == draft.leader())
-                        .thenComparing(host -> host.open)
-                        .thenComparingInt(host -> -board.replicas.count(draft.topic, host))
-                        .thenComparingInt(host -> -board.replicas.total(host)));
+                Replica::broker,
+                Comparator.comparing(partition::isSource)
+                        .thenComparing(broker -> broker.registered)
+                        .thenComparing(broker -> broker.state.up())
+                        .thenComparing(broker -> !broker.state.leaving())
+                        .thenComparingInt(broker -> -partition.replicasInRackOf(broker))
+                        .thenComparing(broker -> broker == partition.leader())
+                        .thenComparing(broker -> broker.open)
+                        .thenComparingInt(broker -> -cluster.replicas.count(partition.topic, broker))
+                        .thenComparingInt(broker -> -cluster.replicas.total(broker)));
     }
 }

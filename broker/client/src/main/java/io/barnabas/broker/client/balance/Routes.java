@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Searches the hosts to which a host can pass a piece of one group, directly or by way of hosts that each get one and
- * give one. The search is breadth first, and reaches each host once, so it takes linear time.
+ * Searches the brokers to which a broker can pass a movable of one group, directly or by way of brokers that each get
+ * one and give one. The search is breadth first, and reaches each broker once, so it takes linear time.
  */
 final class Routes {
     private static final int ANY_PRICE = -1;
@@ -19,12 +19,12 @@ final class Routes {
     private final Budget budget;
     private final BitSet unreached = new BitSet();
     private final BitSet targets = new BitSet();
-    private final List<Host> reached = new ArrayList<>();
-    /** By host: the piece that goes there, or null if the search began there. */
-    private final Piece[] arriving;
+    private final List<Broker> reached = new ArrayList<>();
+    /** By broker: the movable that goes there, or null if the search began there. */
+    private final Movable[] arriving;
 
-    private final Set<Piece> barred = new HashSet<>();
-    /** By group and host: where its pieces may be able to go, as far as earlier visits have shown. */
+    private final Set<Movable> barred = new HashSet<>();
+    /** By group and broker: where its movables may be able to go, as far as earlier visits have shown. */
     private final BitSet[][] mayReach;
 
     private int group;
@@ -33,47 +33,47 @@ final class Routes {
         this.tally = tally;
         this.budget = budget;
         mayReach = new BitSet[tally.groups()][];
-        arriving = new Piece[tally.hosts()];
+        arriving = new Movable[tally.brokers()];
     }
 
-    /** Forgets which hosts have been reached. */
+    /** Forgets which brokers have been reached. */
     void begin(int group) {
         this.group = group;
         unreached.or(tally.openIndexes());
     }
 
-    /** Must be called when pieces of a group that has been visited have moved. */
+    /** Must be called when movables of a group that has been visited have moved. */
     void forget(int changedGroup) {
         mayReach[changedGroup] = null;
     }
 
-    boolean hasReached(Host host) {
-        return !unreached.get(host.index);
+    boolean hasReached(Broker broker) {
+        return !unreached.get(broker.index);
     }
 
-    /** Returns the indexes of the open hosts that have not been reached. The caller must not change them. */
+    /** Returns the indexes of the open brokers that have not been reached. The caller must not change them. */
     BitSet unreached() {
         return unreached;
     }
 
-    /** Rules out a piece whose step was allowed alone, but not with the rest of its chain. */
-    void bar(Piece piece) {
-        barred.add(piece);
+    /** Rules out a movable whose step was allowed alone, but not with the rest of its chain. */
+    void bar(Movable movable) {
+        barred.add(movable);
     }
 
-    /** Shows the visitor each host that is reached for the first time since {@link #begin}. */
-    void visitAll(Host start, Consumer<Host> visitor) {
+    /** Shows the visitor each broker that is reached for the first time since {@link #begin}. */
+    void visitAll(Broker start, Consumer<Broker> visitor) {
         startAt(start);
-        Predicate<Host> none = host -> {
-            visitor.accept(host);
+        Predicate<Broker> none = broker -> {
+            visitor.accept(broker);
             return false;
         };
         if (mayReach[group] == null) {
-            mayReach[group] = new BitSet[tally.hosts()];
+            mayReach[group] = new BitSet[tally.brokers()];
         }
         BitSet[] known = mayReach[group];
         for (int i = 0; i < reached.size() && !unreached.isEmpty(); i++) {
-            Host from = reached.get(i);
+            Broker from = reached.get(i);
             if (tally.count(group, from) == 0) {
                 continue;
             }
@@ -87,13 +87,13 @@ final class Routes {
         }
     }
 
-    /** Returns one of the nearest hosts that the goal accepts, or null. */
-    Host search(Host start, Predicate<Host> goal) {
+    /** Returns one of the nearest brokers that the goal accepts, or null. */
+    Broker search(Broker start, Predicate<Broker> goal) {
         startAt(start);
-        Host end = null;
+        Broker end = null;
         for (int first = 0; end == null && first < reached.size(); ) {
             int last = reached.size();
-            // A piece that moves anyway goes elsewhere for free, so these are tried first.
+            // A movable that moves anyway goes elsewhere for free, so these are tried first.
             for (int price = 1; price >= 0; price--) {
                 for (int i = first; end == null && i < last && !unreached.isEmpty(); i++) {
                     end = leave(reached.get(i), price, goal);
@@ -104,33 +104,34 @@ final class Routes {
         return end;
     }
 
-    /** Adds the steps to a host that the last search has reached. */
-    void addSteps(Host end, Chain chain) {
-        for (Host to = end; arriving[to.index] != null; to = arriving[to.index].host()) {
-            chain.add(new Chain.Step(arriving[to.index], arriving[to.index].host(), to));
+    /** Adds the steps to a broker that the last search has reached. */
+    void addSteps(Broker end, Chain chain) {
+        for (Broker to = end; arriving[to.index] != null; to = arriving[to.index].broker()) {
+            chain.add(new Chain.Step(arriving[to.index], arriving[to.index].broker(), to));
         }
     }
 
-    private void startAt(Host start) {
+    private void startAt(Broker start) {
         unreached.clear(start.index);
         arriving[start.index] = null;
         reached.clear();
         reached.add(start);
     }
 
-    private Host leave(Host from, int price, Predicate<Host> goal) {
-        for (Piece piece : tally.pieces(group, from)) {
+    private Broker leave(Broker from, int price, Predicate<Broker> goal) {
+        for (Movable movable : tally.movables(group, from)) {
             budget.spend(1);
-            if ((price != ANY_PRICE && piece.price(from) != price) || (!barred.isEmpty() && barred.contains(piece))) {
+            if ((price != ANY_PRICE && movable.price(from) != price)
+                    || (!barred.isEmpty() && barred.contains(movable))) {
                 continue;
             }
-            piece.narrow(unreached, targets);
+            movable.narrow(unreached, targets);
             for (int index = targets.nextSetBit(0); index >= 0; index = targets.nextSetBit(index + 1)) {
                 budget.spend(1);
-                Host to = tally.host(index);
-                if (piece.canGo(to)) {
+                Broker to = tally.broker(index);
+                if (movable.canGo(to)) {
                     unreached.clear(index);
-                    arriving[index] = piece;
+                    arriving[index] = movable;
                     reached.add(to);
                     if (goal.test(to)) {
                         return to;

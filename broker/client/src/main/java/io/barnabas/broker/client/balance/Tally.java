@@ -6,32 +6,32 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
-/** Knows which pieces each host has, in all and of each group, and how uneven that is. */
+/** Knows which movables each broker has, in all and of each group, and how uneven that is. */
 final class Tally {
-    /** The hosts among which pieces are evened out. */
-    final List<Host> open;
+    /** The brokers among which movables are evened out. */
+    final List<Broker> open;
 
-    private final List<Host> hosts;
-    private final Cell[][] cellsByGroup;
-    private final List<List<Cell>> cellsByHost = new ArrayList<>();
-    private final List<Cell> cells = new ArrayList<>();
-    /** The number of pieces in each cell, by host and group. Searches read this copy, because it is faster. */
+    private final List<Broker> brokers;
+    private final Bucket[][] bucketsByGroup;
+    private final List<List<Bucket>> bucketsByBroker = new ArrayList<>();
+    private final List<Bucket> buckets = new ArrayList<>();
+    /** The number of movables in each bucket, by broker and group. Searches read this copy, because it is faster. */
     private final int[][] counts;
 
     private final BitSet openIndexes = new BitSet();
-    private final long[][] hostsByRack;
+    private final long[][] brokersByRack;
     private final int[] totals;
-    private long hostSquares;
-    private long cellSquares;
+    private long brokerSquares;
+    private long bucketSquares;
     private long moves;
 
-    /** The pieces of one group on one host. Cells are numbered from 0. */
-    record Cell(int number, int group, Host host, List<Piece> pieces) {}
+    /** The movables of one group on one broker. Buckets are numbered from 0. */
+    record Bucket(int number, int group, Broker broker, List<Movable> movables) {}
 
     /** What the planner makes small, the most important first. A sum of squares is least when its terms are even. */
-    record Cost(long hostSquares, long cellSquares, long moves) {
-        private static final Comparator<Cost> ORDER = Comparator.comparingLong(Cost::hostSquares)
-                .thenComparingLong(Cost::cellSquares)
+    record Cost(long brokerSquares, long bucketSquares, long moves) {
+        private static final Comparator<Cost> ORDER = Comparator.comparingLong(Cost::brokerSquares)
+                .thenComparingLong(Cost::bucketSquares)
                 .thenComparingLong(Cost::moves);
 
         boolean isBelow(Cost other) {
@@ -39,93 +39,93 @@ final class Tally {
         }
 
         Cost withoutMoves() {
-            return new Cost(hostSquares, cellSquares, 0);
+            return new Cost(brokerSquares, bucketSquares, 0);
         }
 
         Cost withoutTotals() {
-            return new Cost(0, cellSquares, moves);
+            return new Cost(0, bucketSquares, moves);
         }
     }
 
-    Tally(List<Host> hosts, int groups) {
-        this.hosts = hosts;
-        open = hosts.stream().filter(host -> host.open).toList();
-        cellsByGroup = new Cell[groups][hosts.size()];
-        counts = new int[hosts.size()][groups];
-        open.forEach(host -> openIndexes.set(host.index));
-        totals = new int[hosts.size()];
-        hostsByRack = new long[hosts.size()][];
-        for (Host host : hosts) {
-            cellsByHost.add(new ArrayList<>());
-            hostsByRack[host.rack] = host.rackMates.toLongArray();
+    Tally(List<Broker> brokers, int groups) {
+        this.brokers = brokers;
+        open = brokers.stream().filter(broker -> broker.open).toList();
+        bucketsByGroup = new Bucket[groups][brokers.size()];
+        counts = new int[brokers.size()][groups];
+        open.forEach(broker -> openIndexes.set(broker.index));
+        totals = new int[brokers.size()];
+        brokersByRack = new long[brokers.size()][];
+        for (Broker broker : brokers) {
+            bucketsByBroker.add(new ArrayList<>());
+            brokersByRack[broker.rack] = broker.rackMates.toLongArray();
         }
     }
 
     int groups() {
-        return cellsByGroup.length;
+        return bucketsByGroup.length;
     }
 
-    int hosts() {
+    int brokers() {
         return totals.length;
     }
 
-    /** Returns the indexes of the open hosts. The caller must not change them. */
+    /** Returns the indexes of the open brokers. The caller must not change them. */
     BitSet openIndexes() {
         return openIndexes;
     }
 
-    /** Returns a bit for the index of each host of the rack. The caller must not change them. */
-    long[] hostsInRack(int rack) {
-        return hostsByRack[rack];
+    /** Returns a bit for the index of each broker of the rack. The caller must not change them. */
+    long[] brokersInRack(int rack) {
+        return brokersByRack[rack];
     }
 
-    Host host(int index) {
-        return hosts.get(index);
+    Broker broker(int index) {
+        return brokers.get(index);
     }
 
-    int total(Host host) {
-        return totals[host.index];
+    int total(Broker broker) {
+        return totals[broker.index];
     }
 
-    int count(int group, Host host) {
-        return count(group, host.index);
+    int count(int group, Broker broker) {
+        return count(group, broker.index);
     }
 
-    int count(int group, int hostIndex) {
-        return counts[hostIndex][group];
+    int count(int group, int brokerIndex) {
+        return counts[brokerIndex][group];
     }
 
-    /** Returns null if the host has never had a piece of the group. */
-    Cell cell(int group, Host host) {
-        return cellsByGroup[group][host.index];
+    /** Returns null if the broker has never had a movable of the group. */
+    Bucket bucket(int group, Broker broker) {
+        return bucketsByGroup[group][broker.index];
     }
 
-    List<Cell> cells(Host host) {
-        return cellsByHost.get(host.index);
+    List<Bucket> buckets(Broker broker) {
+        return bucketsByBroker.get(broker.index);
     }
 
-    /** Returns a copy with the pieces of all hosts. */
-    List<Piece> pieces() {
-        List<Piece> pieces = new ArrayList<>();
-        cells.forEach(cell -> pieces.addAll(cell.pieces));
-        return pieces;
+    /** Returns a copy with the movables of all brokers. */
+    List<Movable> movables() {
+        List<Movable> movables = new ArrayList<>();
+        buckets.forEach(bucket -> movables.addAll(bucket.movables));
+        return movables;
     }
 
     /** Returns a copy, which moves do not change. */
-    List<Piece> pieces(Host host) {
-        List<Piece> pieces = new ArrayList<>(total(host));
-        cells(host).forEach(cell -> pieces.addAll(cell.pieces));
-        return pieces;
+    List<Movable> movables(Broker broker) {
+        List<Movable> movables = new ArrayList<>(total(broker));
+        buckets(broker).forEach(bucket -> movables.addAll(bucket.movables));
+        return movables;
     }
 
     /** Returns the list itself, which moves change. */
-    List<Piece> pieces(int group, Host host) {
-        Cell cell = cell(group, host);
-        return cell == null ? List.of() : cell.pieces;
+    List<Movable> movables(int group, Broker broker) {
+        Bucket bucket = bucket(group, broker);
+        return bucket == null ? List.of() : bucket.movables;
     }
 
     boolean isUneven(int group) {
-        return excessSquares(host -> count(group, host)) > 0;
+        return excessSquares(broker -> count(group, broker)) > 0;
     }
 
     /** Returns the cost without moves if the totals, and the counts of each group, were within one. None is lower. */
@@ -133,16 +133,16 @@ final class Tally {
         long excess = 0;
         for (int group = 0; group < groups(); group++) {
             int each = group;
-            excess += excessSquares(host -> count(each, host));
+            excess += excessSquares(broker -> count(each, broker));
         }
-        return new Cost(hostSquares - excessSquares(this::total), cellSquares - excess, 0);
+        return new Cost(brokerSquares - excessSquares(this::total), bucketSquares - excess, 0);
     }
 
-    private long excessSquares(ToIntFunction<Host> countOf) {
+    private long excessSquares(ToIntFunction<Broker> countOf) {
         long sum = 0;
         long squares = 0;
-        for (Host host : open) {
-            long count = countOf.applyAsInt(host);
+        for (Broker broker : open) {
+            long count = countOf.applyAsInt(broker);
             sum += count;
             squares += count * count;
         }
@@ -153,47 +153,47 @@ final class Tally {
         return squares - share * share * open.size() - (2 * share + 1) * (sum % open.size());
     }
 
-    /** Tells whether the step leaves the group of the piece at least as even as it is. */
-    boolean canSpare(Piece piece, Host to) {
-        return piece.cell.pieces.size() > count(piece.group, to);
+    /** Tells whether the step leaves the group of the movable at least as even as it is. */
+    boolean canSpare(Movable movable, Broker to) {
+        return movable.bucket.movables.size() > count(movable.group, to);
     }
 
     Cost cost() {
-        return new Cost(hostSquares, cellSquares, moves);
+        return new Cost(brokerSquares, bucketSquares, moves);
     }
 
-    void move(Piece piece, Host to) {
-        remove(piece);
-        piece.go(to);
-        add(piece);
+    void move(Movable movable, Broker to) {
+        remove(movable);
+        movable.go(to);
+        add(movable);
     }
 
-    void add(Piece piece) {
-        Host host = piece.host();
-        Cell cell = cell(piece.group, host);
-        if (cell == null) {
-            cell = new Cell(cells.size(), piece.group, host, new ArrayList<>(2));
-            cellsByGroup[piece.group][host.index] = cell;
-            cells(host).add(cell);
-            cells.add(cell);
+    void add(Movable movable) {
+        Broker broker = movable.broker();
+        Bucket bucket = bucket(movable.group, broker);
+        if (bucket == null) {
+            bucket = new Bucket(buckets.size(), movable.group, broker, new ArrayList<>(2));
+            bucketsByGroup[movable.group][broker.index] = bucket;
+            buckets(broker).add(bucket);
+            buckets.add(bucket);
         }
-        hostSquares += 2L * totals[host.index]++ + 1;
-        cellSquares += 2L * counts[host.index][piece.group]++ + 1;
-        moves += piece.price(host);
-        piece.cell = cell;
-        piece.positionInCell = cell.pieces.size();
-        cell.pieces.add(piece);
+        brokerSquares += 2L * totals[broker.index]++ + 1;
+        bucketSquares += 2L * counts[broker.index][movable.group]++ + 1;
+        moves += movable.price(broker);
+        movable.bucket = bucket;
+        movable.positionInBucket = bucket.movables.size();
+        bucket.movables.add(movable);
     }
 
-    void remove(Piece piece) {
-        Cell cell = piece.cell;
-        Piece last = cell.pieces.remove(cell.pieces.size() - 1);
-        if (last != piece) {
-            last.positionInCell = piece.positionInCell;
-            cell.pieces.set(last.positionInCell, last);
+    void remove(Movable movable) {
+        Bucket bucket = movable.bucket;
+        Movable last = bucket.movables.remove(bucket.movables.size() - 1);
+        if (last != movable) {
+            last.positionInBucket = movable.positionInBucket;
+            bucket.movables.set(last.positionInBucket, last);
         }
-        hostSquares -= 2L * --totals[cell.host.index] + 1;
-        cellSquares -= 2L * --counts[cell.host.index][piece.group] + 1;
-        moves -= piece.price(cell.host);
+        brokerSquares -= 2L * --totals[bucket.broker.index] + 1;
+        bucketSquares -= 2L * --counts[bucket.broker.index][movable.group] + 1;
+        moves -= movable.price(bucket.broker);
     }
 }

@@ -44,17 +44,17 @@ class PlannerPropertiesTest {
         });
     }
 
-    /** Large clusters depend on this search, and in small ones {@link Shortcuts} would hide what it misses. */
+    /** Large clusters depend on this search, and in small ones {@link FewerMoves} would hide what it misses. */
     @Test
-    void theSearchAmongHostsAloneIsAsEvenAsTheExactSolver() {
+    void theSearchAmongBrokersAloneIsAsEvenAsTheExactSolver() {
         forEachSeed(random -> {
             Layout layout = random.healthy(Racks.UNEQUAL, true);
-            Board board = spreadOverRacks(layout);
-            HostCycles.cancel(board.replicas, board.newBudget());
+            Cluster cluster = spreadOverRacks(layout);
+            BrokerCycles.cancel(cluster.replicas, cluster.newBudget());
 
             assertEquals(
                     unevenness(Layouts.after(layout, ExactSolver.solve(layout))),
-                    unevenness(Rules.check(layout, board.plan())));
+                    unevenness(Rules.check(layout, cluster.plan())));
         });
     }
 
@@ -62,12 +62,12 @@ class PlannerPropertiesTest {
     void aSearchThatUsesUpItsBudgetBreaksNoRuleAndMakesNothingWorse() {
         forEachSeed(random -> {
             Layout layout = random.troubled();
-            Board board = spreadOverRacks(layout);
-            Tally.Cost before = board.replicas.cost();
-            Evening.run(board.replicas, board.newBudget().part(random.random.nextInt(2_000)));
+            Cluster cluster = spreadOverRacks(layout);
+            Tally.Cost before = cluster.replicas.cost();
+            EvenCounts.run(cluster.replicas, cluster.newBudget().part(random.random.nextInt(2_000)));
 
-            Rules.check(layout, board.plan());
-            assertFalse(before.isBelow(board.replicas.cost()));
+            Rules.check(layout, cluster.plan());
+            assertFalse(before.isBelow(cluster.replicas.cost()));
         });
     }
 
@@ -186,11 +186,11 @@ class PlannerPropertiesTest {
         });
     }
 
-    private static Board spreadOverRacks(Layout layout) {
-        Board board = new Board(layout, DiskLimits.DEFAULT);
-        board.drafts.forEach(Draft::takePartInBalance);
-        RackSpread.run(board);
-        return board;
+    private static Cluster spreadOverRacks(Layout layout) {
+        Cluster cluster = new Cluster(layout, DiskLimits.DEFAULT);
+        cluster.partitions.forEach(Partition::takePartInBalance);
+        RackSpread.run(cluster);
+        return cluster;
     }
 
     private static boolean isObstacle(Plan plan, PartitionState partition) {

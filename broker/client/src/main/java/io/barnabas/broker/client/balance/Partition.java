@@ -6,39 +6,40 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A partition while a plan is made: where its replicas are in the cluster, and where they would be. */
-final class Draft {
+final class Partition {
     final PartitionState state;
     final int topic;
     /** The bytes of one replica, and 0 if they are unknown. */
     final long size;
 
-    private final Host[] old;
+    private final Broker[] old;
     private final int sources;
     /**
-     * Filters with a bit for each old host, each planned host and each planned rack, modulo 64. A clear bit is a sure
-     * no. In a large cluster, each object that a search reads is a cache miss, and these spare it the arrays.
+     * Filters with a bit for each old broker, each planned broker and each planned rack, modulo 64. A clear bit is a
+     * sure no. In a large cluster, each object that a search reads is a cache miss, and these spare it the arrays.
      */
-    private final long oldHostBits;
+    private final long oldBrokerBits;
 
-    private long hostBits;
+    private long brokerBits;
     private long rackBits;
     private Replica[] replicas;
-    private Host leader;
+    private Broker leader;
     private int copies;
     private boolean balanced;
     private String reason;
 
-    Draft(PartitionState state, int topic, List<Host> hosts) {
+    Partition(PartitionState state, int topic, List<Broker> brokers) {
         this.state = state;
         this.topic = topic;
         size = Math.max(0, state.bytes());
-        old = hosts.toArray(new Host[0]);
-        replicas = hosts.stream().map(host -> new Replica(this, host, false)).toArray(Replica[]::new);
+        old = brokers.toArray(new Broker[0]);
+        replicas =
+                brokers.stream().map(broker -> new Replica(this, broker, false)).toArray(Replica[]::new);
         updateFilters();
-        oldHostBits = hostBits;
-        sources = (int) hosts.stream().filter(this::isSource).count();
+        oldBrokerBits = brokerBits;
+        sources = (int) brokers.stream().filter(this::isSource).count();
         leader = old[0];
-        hosts.forEach(host -> count(host, 1));
+        brokers.forEach(broker -> count(broker, 1));
     }
 
     String name() {
@@ -54,21 +55,21 @@ final class Draft {
     }
 
     /** Returns where a replica would be. Unlike {@link #replicas()} it copies nothing, which matters in searches. */
-    Host host(int replica) {
-        return replicas[replica].host();
+    Broker broker(int replica) {
+        return replicas[replica].broker();
     }
 
-    Host leader() {
+    Broker leader() {
         return leader;
     }
 
-    Host oldLeader() {
+    Broker oldLeader() {
         return old[0];
     }
 
-    /** Tells whether the host has a replica that is up and in sync, so that others can copy from it. */
-    boolean isSource(Host host) {
-        return host.state.up() && wasOn(host) && state.inSync().contains(host.id());
+    /** Tells whether the broker has a replica that is up and in sync, so that others can copy from it. */
+    boolean isSource(Broker broker) {
+        return broker.state.up() && wasOn(broker) && state.inSync().contains(broker.id());
     }
 
     boolean isOffline() {
@@ -76,7 +77,9 @@ final class Draft {
     }
 
     long unregistered() {
-        return Stream.of(replicas).filter(replica -> !replica.host().registered).count();
+        return Stream.of(replicas)
+                .filter(replica -> !replica.broker().registered)
+                .count();
     }
 
     /** Tells whether the controller would accept a reassignment, and could finish it. */
@@ -84,9 +87,9 @@ final class Draft {
         return !isOffline() && unregistered() == 0;
     }
 
-    /** Tells whether the host has the last good one of several replicas. */
-    boolean dependsOn(Host host) {
-        return sources == 1 && old.length > 1 && isSource(host);
+    /** Tells whether the broker has the last good one of several replicas. */
+    boolean dependsOn(Broker broker) {
+        return sources == 1 && old.length > 1 && isSource(broker);
     }
 
     /** Tells whether replicas and the leader may change although they need not. */
@@ -98,55 +101,55 @@ final class Draft {
         return copies > 0;
     }
 
-    boolean wasOn(Host host) {
-        if ((oldHostBits & bit(host.index)) == 0) {
+    boolean wasOn(Broker broker) {
+        if ((oldBrokerBits & bit(broker.index)) == 0) {
             return false;
         }
-        for (Host each : old) {
-            if (each == host) {
+        for (Broker each : old) {
+            if (each == broker) {
                 return true;
             }
         }
         return false;
     }
 
-    boolean isOn(Host host) {
-        if ((hostBits & bit(host.index)) == 0) {
+    boolean isOn(Broker broker) {
+        if ((brokerBits & bit(broker.index)) == 0) {
             return false;
         }
         for (Replica replica : replicas) {
-            if (replica.host() == host) {
+            if (replica.broker() == broker) {
                 return true;
             }
         }
         return false;
     }
 
-    int replicasInRackOf(Host host) {
-        if ((rackBits & bit(host.rack)) == 0) {
+    int replicasInRackOf(Broker broker) {
+        if ((rackBits & bit(broker.rack)) == 0) {
             return 0;
         }
         int count = 0;
         for (Replica replica : replicas) {
-            count += replica.host().rack == host.rack ? 1 : 0;
+            count += replica.broker().rack == broker.rack ? 1 : 0;
         }
         return count;
     }
 
-    /** Tells whether the host can take a replica. One that it was to lose for a good reason does not come back. */
-    boolean fitsOn(Host host) {
-        if (!host.open || isOn(host)) {
+    /** Tells whether the broker can take a replica. One that it was to lose for a good reason does not come back. */
+    boolean fitsOn(Broker broker) {
+        if (!broker.open || isOn(broker)) {
             return false;
         }
-        return wasOn(host) ? host.excess() == 0 && replicas.length >= old.length : host.hasRoomFor(size);
+        return wasOn(broker) ? broker.excess() == 0 && replicas.length >= old.length : broker.hasRoomFor(size);
     }
 
     void takePartInBalance() {
         balanced = canChange();
     }
 
-    void leadFrom(Host host) {
-        leader = host;
+    void leadFrom(Broker broker) {
+        leader = broker;
     }
 
     /** Notes why the partition moves. The first reason is the most urgent, and stays. */
@@ -156,24 +159,24 @@ final class Draft {
         }
     }
 
-    Replica add(Host host) {
+    Replica add(Broker broker) {
         replicas = Arrays.copyOf(replicas, replicas.length + 1);
-        replicas[replicas.length - 1] = new Replica(this, host, !wasOn(host));
-        count(host, 1);
+        replicas[replicas.length - 1] = new Replica(this, broker, !wasOn(broker));
+        count(broker, 1);
         updateFilters();
         return replicas[replicas.length - 1];
     }
 
     void remove(Replica replica) {
         replicas = Stream.of(replicas).filter(each -> each != replica).toArray(Replica[]::new);
-        count(replica.host(), -1);
+        count(replica.broker(), -1);
         updateFilters();
-        if (leader == replica.host()) {
-            leader = replicas[0].host();
+        if (leader == replica.broker()) {
+            leader = replicas[0].broker();
         }
     }
 
-    void moved(Host from, Host to) {
+    void moved(Broker from, Broker to) {
         count(from, -1);
         count(to, 1);
         updateFilters();
@@ -182,18 +185,18 @@ final class Draft {
         }
     }
 
-    private void count(Host host, int sign) {
-        boolean copy = !wasOn(host);
-        host.add(sign * size, copy);
+    private void count(Broker broker, int sign) {
+        boolean copy = !wasOn(broker);
+        broker.add(sign * size, copy);
         copies += copy ? sign : 0;
     }
 
     private void updateFilters() {
-        hostBits = 0;
+        brokerBits = 0;
         rackBits = 0;
         for (Replica replica : replicas) {
-            hostBits |= bit(replica.host().index);
-            rackBits |= bit(replica.host().rack);
+            brokerBits |= bit(replica.broker().index);
+            rackBits |= bit(replica.broker().rack);
         }
         for (Replica replica : replicas) {
             replica.updateClosedRacks();
@@ -210,11 +213,11 @@ final class Draft {
             return Optional.empty();
         }
         List<Integer> after = Stream.of(
-                        Stream.of(leader), Stream.of(old), Stream.of(replicas).map(Replica::host))
-                .flatMap(hosts -> hosts)
+                        Stream.of(leader), Stream.of(old), Stream.of(replicas).map(Replica::broker))
+                .flatMap(brokers -> brokers)
                 .filter(this::isOn)
                 .distinct()
-                .map(Host::id)
+                .map(Broker::id)
                 .toList();
         because(copies > 0 ? "Evens out the replicas." : "Evens out the leaders.");
         return Optional.of(new Move(state.topic(), state.index(), state.replicas(), after, copies * size, reason));

@@ -11,17 +11,17 @@ import java.util.function.Consumer;
 /**
  * Finds chains of steps that make the counts of a {@link Tally} more even only together, until there is none.
  *
- * <p>The tally is a flow, and such a chain is a cycle of negative cost in a graph of the hosts and a root. An edge from
- * the root takes one from the total of a host, and an edge to the root adds one. An edge between hosts is one of the
- * {@link Routes} of a group. An edge costs half of what it adds to the sums of squares. The search is that of Bellman
- * and Ford, but it relaxes all edges of a group in one look, and never lists them.
+ * <p>The tally is a flow, and such a chain is a cycle of negative cost in a graph of the brokers and a root. An edge
+ * from the root takes one from the total of a broker, and an edge to the root adds one. An edge between brokers is one
+ * of the {@link Routes} of a group. An edge costs half of what it adds to the sums of squares. The search is that of
+ * Bellman and Ford, but it relaxes all edges of a group in one look, and never lists them.
  */
-final class HostCycles {
+final class BrokerCycles {
     /** Makes the totals count for more than any path through the groups. */
     private static final long TOTAL_WEIGHT = 1L << 28;
 
-    /** Repeats of a cycle move at most an eighth of its smallest cell, or the topics would become uneven. */
-    private static final int PIECES_PER_REPEAT = 8;
+    /** Repeats of a cycle move at most an eighth of its smallest bucket, or the topics would become uneven. */
+    private static final int MOVABLES_PER_REPEAT = 8;
 
     private static final int NONE = -1;
 
@@ -33,19 +33,21 @@ final class HostCycles {
     private final int[] parent;
     private final int[] groupOfEdge;
     private final int[] walk;
-    /** During a look at a group, by host: its distance less its count, which is the length of a path that leaves it. */
+    /**
+     * During a look at a group, by broker: its distance less its count, which is the length of a path that leaves it.
+     */
     private final long[] departure;
 
     private final GroupQueue queue;
     private boolean relaxed;
 
-    private record Edge(int group, Host from, Host to) {}
+    private record Edge(int group, Broker from, Broker to) {}
 
-    private HostCycles(Tally tally, Budget budget) {
+    private BrokerCycles(Tally tally, Budget budget) {
         this.tally = tally;
         this.budget = budget;
         routes = new Routes(tally, budget);
-        root = tally.hosts();
+        root = tally.brokers();
         distance = new long[root + 1];
         parent = new int[root + 1];
         groupOfEdge = new int[root + 1];
@@ -56,7 +58,7 @@ final class HostCycles {
     }
 
     static void cancel(Tally tally, Budget budget) {
-        new HostCycles(tally, budget).search();
+        new BrokerCycles(tally, budget).search();
     }
 
     /** Ends when all counts are within one, or when no group shortens a path, which proves that no cycle is left. */
@@ -87,29 +89,29 @@ final class HostCycles {
     }
 
     private void lookAtTotals() {
-        for (Host host : tally.open) {
-            relax(host.index, root, distance[host.index] + TOTAL_WEIGHT * (tally.total(host) + 1), NONE);
+        for (Broker broker : tally.open) {
+            relax(broker.index, root, distance[broker.index] + TOTAL_WEIGHT * (tally.total(broker) + 1), NONE);
         }
-        for (Host host : tally.open) {
-            relax(root, host.index, distance[root] - TOTAL_WEIGHT * tally.total(host), NONE);
+        for (Broker broker : tally.open) {
+            relax(root, broker.index, distance[root] - TOTAL_WEIGHT * tally.total(broker), NONE);
         }
     }
 
-    /** The cost of a route depends only on its ends, so the best start that reaches a host is all that matters. */
+    /** The cost of a route depends only on its ends, so the best start that reaches a broker is all that matters. */
     private void lookAtGroup(int group) {
         routes.begin(group);
         for (int index = 0; index < root; index++) {
             departure[index] = distance[index] - tally.count(group, index);
         }
-        for (Host start = bestStart(group); start != null; start = bestStart(group)) {
+        for (Broker start = bestStart(group); start != null; start = bestStart(group)) {
             int from = start.index;
             routes.visitAll(start, to -> relax(from, to.index, departure[from] + tally.count(group, to) + 1, group));
         }
     }
 
     /** Returns null if no start is left that could shorten a path. */
-    private Host bestStart(int group) {
-        budget.spend(tally.hosts());
+    private Broker bestStart(int group) {
+        budget.spend(tally.brokers());
         int best = NONE;
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
@@ -121,7 +123,7 @@ final class HostCycles {
                 least = departure[index];
             }
         }
-        return best != NONE && least + 1 < most ? tally.host(best) : null;
+        return best != NONE && least + 1 < most ? tally.broker(best) : null;
     }
 
     private void relax(int from, int to, long length, int group) {
@@ -154,7 +156,7 @@ final class HostCycles {
         do {
             int group = groupOfEdge[vertex];
             if (group != NONE) {
-                edges.add(new Edge(group, tally.host(parent[vertex]), tally.host(vertex)));
+                edges.add(new Edge(group, tally.broker(parent[vertex]), tally.broker(vertex)));
             }
             vertex = parent[vertex];
         } while (vertex != start);
@@ -164,14 +166,14 @@ final class HostCycles {
     private void cancel(List<Edge> edges) {
         Set<Integer> groups = new LinkedHashSet<>();
         edges.forEach(edge -> groups.add(edge.group));
-        int smallestCell = edges.stream()
+        int smallestBucket = edges.stream()
                 .mapToInt(edge -> tally.count(edge.group, edge.from))
                 .min()
                 .orElse(0);
         boolean taken = take(edges, routes::bar);
-        // Large groups need the same cycle many times. That it ends some time is not the fault of a piece.
-        for (int i = 0; taken && i < smallestCell / PIECES_PER_REPEAT && budget.lasts(); i++) {
-            taken = take(edges, piece -> {});
+        // Large groups need the same cycle many times. That it ends some time is not the fault of a movable.
+        for (int i = 0; taken && i < smallestBucket / MOVABLES_PER_REPEAT && budget.lasts(); i++) {
+            taken = take(edges, movable -> {});
         }
         groups.forEach(routes::forget);
         // More cycles are likely in these groups. Each would otherwise wait for a whole pass.
@@ -180,11 +182,11 @@ final class HostCycles {
         Arrays.fill(parent, NONE);
     }
 
-    private boolean take(List<Edge> edges, Consumer<Piece> blame) {
+    private boolean take(List<Edge> edges, Consumer<Movable> blame) {
         Chain chain = new Chain(tally);
         for (Edge edge : edges) {
             routes.begin(edge.group);
-            if (routes.search(edge.from, host -> host == edge.to) == null) {
+            if (routes.search(edge.from, broker -> broker == edge.to) == null) {
                 return false;
             }
             routes.addSteps(edge.to, chain);

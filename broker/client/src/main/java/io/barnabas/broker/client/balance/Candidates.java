@@ -5,38 +5,40 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The pieces that a host has to give in {@link DirectSteps}. They take turns at being looked at.
+ * The movables that one broker can give away in {@link DirectSteps}. They take turns at being looked at.
  *
- * <p>Most looks end in a no, and the pieces lie all over the heap. So what it takes to say no is kept in arrays.
+ * <p>Most looks end in a no, and the movables lie all over the heap. So what it takes to say no is kept in arrays.
  */
-final class Giver {
-    /** How many pieces are compared for a step. */
+final class Candidates {
+    /** How many movables are compared for a step. */
     private static final int CHOICE = 16;
-    /** How many more pieces are looked at to find these, once there is one. */
+    /** How many more movables are looked at to find these, once there is one. */
     private static final int LOOKS = 256;
 
     private final Tally tally;
     private final Budget budget;
-    private final Host from;
-    private final Piece[] pieces;
+    private final Broker from;
+    private final Movable[] movables;
     private final int[] groups;
     private final int words;
-    /** For each piece, a bit for each host where it may fit. A bit that is wrongly clear costs only a later search. */
+    /**
+     * For each movable, a bit for each broker where it may fit. A bit that is wrongly clear costs only a later search.
+     */
     private final long[] mayFit;
 
     private final BitSet targets = new BitSet();
     private int size;
     private int turn;
 
-    Giver(Tally tally, Budget budget, Host from, List<Piece> own) {
+    Candidates(Tally tally, Budget budget, Broker from, List<Movable> own) {
         this.tally = tally;
         this.budget = budget;
         this.from = from;
-        pieces = own.toArray(new Piece[0]);
-        size = pieces.length;
+        movables = own.toArray(new Movable[0]);
+        size = movables.length;
         groups = new int[size];
-        Arrays.setAll(groups, i -> pieces[i].group);
-        words = Math.floorDiv(tally.hosts() - 1, Long.SIZE) + 1;
+        Arrays.setAll(groups, i -> movables[i].group);
+        words = Math.floorDiv(tally.brokers() - 1, Long.SIZE) + 1;
         mayFit = new long[size * words];
         Arrays.fill(mayFit, -1L);
         for (int position = 0; position < size; position++) {
@@ -45,10 +47,12 @@ final class Giver {
         budget.spend(size);
     }
 
-    /** A group is rare in the racks that its pieces cannot enter, so these steps would look best, and all be tried. */
+    /**
+     * A group is rare in the racks that its movables cannot enter, so these steps would look best, and all be tried.
+     */
     private void ruleOutClosedRacks(int position) {
-        for (long racks = pieces[position].closedRacks(); racks != 0; racks &= racks - 1) {
-            long[] closed = tally.hostsInRack(Long.numberOfTrailingZeros(racks));
+        for (long racks = movables[position].closedRacks(); racks != 0; racks &= racks - 1) {
+            long[] closed = tally.brokersInRack(Long.numberOfTrailingZeros(racks));
             for (int word = 0; word < closed.length; word++) {
                 mayFit[position * words + word] &= ~closed[word];
             }
@@ -56,10 +60,10 @@ final class Giver {
     }
 
     /**
-     * Gives up a piece for the host, or returns null. It prefers what is best for its group, then what adds no move,
-     * then the size that evens out the bytes too.
+     * Gives up a movable for the broker, or returns null. It prefers what is best for its group, then what adds no
+     * move, then the size that evens out the bytes too.
      */
-    Piece pick(Host to, boolean onlySpare) {
+    Movable pick(Broker to, boolean onlySpare) {
         long idealSize = (from.bytes() - to.bytes()) / Math.max(2, tally.total(from) - tally.total(to));
         int best = -1;
         long bestRank = Long.MAX_VALUE;
@@ -77,8 +81,8 @@ final class Giver {
             }
             compared++;
             end = Math.min(end, looks + LOOKS);
-            long rank = 3 * gap + pieces[turn].priceOfStep(to);
-            long miss = Math.abs(pieces[turn].size() - idealSize);
+            long rank = 3 * gap + movables[turn].priceOfStep(to);
+            long miss = Math.abs(movables[turn].size() - idealSize);
             if (rank < bestRank || (rank == bestRank && miss < bestMiss)) {
                 best = turn;
                 bestRank = rank;
@@ -89,8 +93,10 @@ final class Giver {
         return best < 0 ? null : remove(best);
     }
 
-    /** Adds the hosts for which all pieces have been ruled out, so that a whole rack is not asked host by host. */
-    void addHopeless(BitSet hosts) {
+    /**
+     * Adds the brokers for which all movables have been ruled out, so that a whole rack is not asked broker by broker.
+     */
+    void addHopeless(BitSet brokers) {
         long[] nowhere = new long[words];
         Arrays.fill(nowhere, -1L);
         for (int position = 0; position < size; position++) {
@@ -98,14 +104,14 @@ final class Giver {
                 nowhere[word] &= ~mayFit[position * words + word];
             }
         }
-        hosts.or(BitSet.valueOf(nowhere));
+        brokers.or(BitSet.valueOf(nowhere));
     }
 
-    private boolean fits(int position, Host to) {
-        if (pieces[position].canGo(to)) {
+    private boolean fits(int position, Broker to) {
+        if (movables[position].canGo(to)) {
             return true;
         }
-        pieces[position].narrow(tally.openIndexes(), targets);
+        movables[position].narrow(tally.openIndexes(), targets);
         targets.clear(to.index);
         long[] bits = targets.toLongArray();
         for (int word = 0; word < words; word++) {
@@ -114,12 +120,12 @@ final class Giver {
         return false;
     }
 
-    private Piece remove(int position) {
-        Piece piece = pieces[position];
+    private Movable remove(int position) {
+        Movable movable = movables[position];
         size--;
-        pieces[position] = pieces[size];
+        movables[position] = movables[size];
         groups[position] = groups[size];
         System.arraycopy(mayFit, size * words, mayFit, position * words, words);
-        return piece;
+        return movable;
     }
 }

@@ -6,37 +6,37 @@ import java.util.List;
 import io.barnabas.broker.client.balance.DirectSteps.Limit;
 
 /**
- * Makes the counts of a {@link Tally} as even as the rules allow, with few moves. {@link HostCycles} alone would
+ * Makes the counts of a {@link Tally} as even as the rules allow, with few moves. {@link BrokerCycles} alone would
  * make them even, but slowly and with many moves. The steps before it leave little for it to do.
  */
-final class Evening {
-    /** A turn of {@link DirectSteps} looks at all pieces, which pays only if it moves one in so many. */
-    private static final int PIECES_PER_STEP = 200;
+final class EvenCounts {
+    /** A turn of {@link DirectSteps} looks at all movables, which pays only if it moves one in so many. */
+    private static final int MOVABLES_PER_STEP = 200;
 
     private final Tally tally;
     private final Budget budget;
-    private final List<Piece> pieces;
-    private final List<Host> start;
+    private final List<Movable> movables;
+    private final List<Broker> start;
 
-    private Evening(Tally tally, Budget budget) {
+    private EvenCounts(Tally tally, Budget budget) {
         this.tally = tally;
         this.budget = budget;
-        pieces = tally.pieces();
-        start = pieces.stream().map(Piece::host).toList();
+        movables = tally.movables();
+        start = movables.stream().map(Movable::broker).toList();
     }
 
     static void run(Tally tally, Budget budget) {
         Tally.Cost before = tally.cost();
-        Evening evening = new Evening(tally, budget);
-        if (!evening.groupsFirst()) {
-            evening.undo();
-            evening.totalsFirst();
+        EvenCounts counts = new EvenCounts(tally, budget);
+        if (!counts.groupsFirst()) {
+            counts.undo();
+            counts.totalsFirst();
         }
-        HostCycles.cancel(tally, budget);
-        Shortcuts.take(tally, budget);
+        BrokerCycles.cancel(tally, budget);
+        FewerMoves.take(tally, budget);
         // If the guesses led to another layout that is only as good, the plan must stay empty.
         if (!tally.cost().isBelow(before)) {
-            evening.undo();
+            counts.undo();
         }
     }
 
@@ -56,11 +56,11 @@ final class Evening {
     /** Within a rack, groups and totals can always be even together. */
     private void totalsFirst() {
         DirectSteps.forTotals(tally, budget, Limit.SPARE);
-        // Several turns, because some pieces must be handed on.
+        // Several turns, because some movables must be handed on.
         int steps;
         do {
             steps = DirectSteps.forTotals(tally, budget, Limit.ANY);
-        } while (steps > pieces.size() / PIECES_PER_STEP);
+        } while (steps > movables.size() / MOVABLES_PER_STEP);
         for (int group = 0; group < tally.groups(); group++) {
             if (tally.isUneven(group)) {
                 DirectSteps.forGroup(tally, budget, group, Limit.WITHIN_RACKS);
@@ -69,45 +69,45 @@ final class Evening {
         DirectSteps.forTotals(tally, budget, Limit.SPARE);
     }
 
-    /** Relieves the hosts that can pass a piece of the group to an emptier one only by way of others. */
+    /** Relieves the brokers that can pass a movable of the group to an emptier one only by way of others. */
     private void evenOutByRoutes(int group, Routes routes) {
         BitSet done = new BitSet();
         while (tally.isUneven(group) && budget.lasts()) {
-            Host from = fullest(group, done);
+            Broker from = fullest(group, done);
             if (from == null) {
                 return;
             }
             int count = tally.count(group, from);
             routes.begin(group);
-            Host to = routes.search(from, host -> tally.count(group, host) <= count - 2);
+            Broker to = routes.search(from, broker -> tally.count(group, broker) <= count - 2);
             if (to == null) {
-                // The hosts on the way are no fuller, and reach no others.
-                tally.open.stream().filter(routes::hasReached).forEach(host -> done.set(host.index));
+                // The brokers on the way are no fuller, and reach no others.
+                tally.open.stream().filter(routes::hasReached).forEach(broker -> done.set(broker.index));
             } else {
                 Chain chain = new Chain(tally);
                 routes.addSteps(to, chain);
-                done.set(from.index, !chain.take(() -> tally.cost().withoutTotals(), piece -> {}));
+                done.set(from.index, !chain.take(() -> tally.cost().withoutTotals(), movable -> {}));
             }
         }
     }
 
-    private Host fullest(int group, BitSet done) {
-        budget.spend(tally.hosts());
-        Host best = null;
+    private Broker fullest(int group, BitSet done) {
+        budget.spend(tally.brokers());
+        Broker best = null;
         int most = 1;
-        for (Host host : tally.open) {
-            if (tally.count(group, host) > most && !done.get(host.index)) {
-                best = host;
-                most = tally.count(group, host);
+        for (Broker broker : tally.open) {
+            if (tally.count(group, broker) > most && !done.get(broker.index)) {
+                best = broker;
+                most = tally.count(group, broker);
             }
         }
         return best;
     }
 
     private void undo() {
-        for (int i = 0; i < pieces.size(); i++) {
-            if (pieces.get(i).host() != start.get(i)) {
-                tally.move(pieces.get(i), start.get(i));
+        for (int i = 0; i < movables.size(); i++) {
+            if (movables.get(i).broker() != start.get(i)) {
+                tally.move(movables.get(i), start.get(i));
             }
         }
     }

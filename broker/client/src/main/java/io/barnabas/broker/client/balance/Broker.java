@@ -3,14 +3,14 @@ package io.barnabas.broker.client.balance;
 import java.util.BitSet;
 
 /** A broker while a plan is made, with the bytes that it would hold. */
-final class Host {
-    /** The position among all hosts, for arrays. */
+final class Broker {
+    /** The position among all brokers, for arrays. */
     final int index;
-    /** Equal for the hosts of one rack. Those without a rack share one, because they may well stand together. */
+    /** Equal for the brokers of one rack. Those without a rack share one, because they may well stand together. */
     final int rack;
-    /** The indexes of the hosts of its rack, with its own. */
+    /** The indexes of the brokers of its rack, with its own. */
     final BitSet rackMates;
-    /** Whether it takes replicas. Only open hosts are evened out. */
+    /** Whether it takes replicas. Only open brokers are evened out. */
     final boolean open;
 
     final BrokerState state;
@@ -20,7 +20,7 @@ final class Host {
     private long room;
     private long bytes;
 
-    Host(int index, int rack, BitSet rackMates, BrokerState state, boolean registered, DiskLimits limits) {
+    Broker(int index, int rack, BitSet rackMates, BrokerState state, boolean registered, DiskLimits limits) {
         this.index = index;
         this.rack = rack;
         this.rackMates = rackMates;
