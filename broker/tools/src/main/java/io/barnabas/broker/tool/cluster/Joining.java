@@ -38,6 +38,7 @@ public final class Joining {
      */
     public String clusterId(
             String servers, Optional<String> clientFile, boolean isFormatted, Consumer<String> notices) {
+        JoiningFile.check(config, this::warn);
         try {
             var name = clientFile.or(() ->
                     Optional.ofNullable(System.getenv(ClientFile.VARIABLE)).filter(value -> !value.isEmpty()));
@@ -59,6 +60,13 @@ public final class Joining {
                     report.note("The cluster has a node " + config.nodeId() + " that is down. This one takes its place,"
                             + " and copies its replicas from the others.");
                 }
+                var addresses = new JoiningAddresses(config, client, members, this::warn);
+                addresses.check();
+                if (config.isBroker()) {
+                    addresses
+                            .brokerToAsk(bootstrap)
+                            .ifPresent(broker -> JoiningListeners.check(config, client, broker, this::warn));
+                }
                 return members.clusterId();
             }
         } catch (ApiException e) {
@@ -72,6 +80,10 @@ public final class Joining {
             Thread.currentThread().interrupt();
             throw new Refusal("The command was interrupted.");
         }
+    }
+
+    private void warn(String sentence) {
+        report.note("Warning: " + sentence);
     }
 
     /** An empty node with this id could become the leader, and lock out the node that has the records. */
