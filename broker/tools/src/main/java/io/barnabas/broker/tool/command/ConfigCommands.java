@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.text.Spelling;
@@ -20,6 +21,13 @@ final class ConfigCommands {
     private static final String ALL_KEYS = "all";
     /** The name that stands for the defaults of all brokers. */
     private static final String DEFAULTS = "default";
+    /** The type with which a broker describes a key that is set, but that it does not know. */
+    private static final byte UNKNOWN_TYPE = 0;
+    /** Brokers know these keys, but do not list them before they are set. */
+    private static final List<String> THROTTLES = List.of(
+            "follower.replication.throttled.rate",
+            "leader.replication.throttled.rate",
+            "replica.alter.log.dirs.io.max.bytes.per.second");
 
     static final List<Command> ALL = List.of(
             new Command(
@@ -108,6 +116,51 @@ final class ConfigCommands {
             setOfGroup(call, changes);
         } else {
             alter(call, changes);
+        }
+        if (type(call) == ConfigAdmin.Type.BROKER) {
+            warnOfUnknown(call, changes.keySet());
+        }
+    }
+
+    /** Brokers store any key, as Kafka does for its plugins, so a typing error would go unnoticed. */
+    private static void warnOfUnknown(Call call, Set<String> keys) {
+        var known = keysOfBroker(call);
+        for (var key : keys) {
+            boolean isOfListener = key.startsWith("listener.name.");
+            if (!known.isEmpty()
+                    && known.stream()
+                            .noneMatch(name -> key.equals(name) || (isOfListener && key.endsWith("." + name)))) {
+                call.streams()
+                        .err()
+                        .println("Warning: The broker lists no setting " + key + ", so it probably has no effect."
+                                + suggestion(key, known) + " \"barnabas config unset broker "
+                                + call.words().get(1) + " " + key
+                                + "\" removes it.");
+            }
+        }
+    }
+
+    /** The keys that a running broker knows; empty if it does not tell. */
+    private static List<String> keysOfBroker(Call call) {
+        try {
+            var broker = name(call).isEmpty()
+                    ? call.client().metadata(List.of(), false).brokers().stream()
+                            .limit(1)
+                            .map(running -> Integer.toString(running.nodeId()))
+                            .toList()
+                    : List.of(name(call));
+            var described = new ConfigAdmin(call.client())
+                    .describe(ConfigAdmin.Type.BROKER, broker, false).stream()
+                            .flatMap(result -> result.configs().stream())
+                            .filter(config -> config.configType() != UNKNOWN_TYPE)
+                            .map(DescribeConfigsResourceResult::name)
+                            .toList();
+            return described.isEmpty()
+                    ? described
+                    : Stream.concat(described.stream(), THROTTLES.stream()).toList();
+        } catch (ApiException e) {
+            // The change is made, and the user may lack the right to read settings.
+            return List.of();
         }
     }
 
