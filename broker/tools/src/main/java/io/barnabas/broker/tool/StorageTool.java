@@ -22,6 +22,7 @@ import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.cluster.Joining;
 import io.barnabas.broker.tool.cluster.LocalNode;
+import io.barnabas.broker.tool.launch.Usage;
 import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.broker.tool.terminal.Subcommands;
 import io.barnabas.broker.tool.terminal.Subcommands.Mistake;
@@ -73,7 +74,11 @@ public final class StorageTool {
     /** @return the exit code */
     static int run(List<String> args, PrintStream out, PrintStream err) {
         if (Subcommands.asksForHelp(args)) {
-            COMMANDS.printHelp(out);
+            if (args.get(0).equals("format")) {
+                out.print(Usage.of("format"));
+            } else {
+                COMMANDS.printHelp(out);
+            }
             return 0;
         }
         try {

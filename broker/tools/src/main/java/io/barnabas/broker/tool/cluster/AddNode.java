@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 import io.barnabas.broker.tool.launch.Refusal;
 
@@ -97,9 +98,18 @@ final class AddNode {
         boolean becomesThree =
                 (!exists || cluster.joining().contains(id)) && cluster.nodes().size() + (exists ? 0 : 1) == REPLICAS;
         boolean raisesDefaults = becomesThree && !withOneReplica().isEmpty();
+        var node = new NewNode(cluster, id, isController);
+        Map<String, String> listeners = exists ? Map.of() : node.listeners(port, NodePorts::isFree);
+        if (exists && !cluster.joining().contains(id)) {
+            report.note("Node " + id + " exists already, so no node is created. The number names a node, and is not a"
+                    + " count. For each new node, run \"barnabas cluster add\" without a number.");
+        }
+        if (exists && port.isPresent()) {
+            report.note("Node " + id + " keeps the ports that it has, so --port has no effect.");
+        }
         report.plan(
                 "Add node " + id + " to the cluster in " + cluster.home() + ":",
-                steps(exists, promoted, raisesDefaults),
+                steps(exists, listeners, promoted, raisesDefaults),
                 Map.of("node", id, "newVoters", promoted));
         if (!promoted.contains(id) && !members.voters().containsKey(id)) {
             report.note("Node " + id + " gets no vote" + whyNoVote(isFixed, isController));
@@ -111,7 +121,7 @@ final class AddNode {
 
         if (!exists) {
             Files.write(cluster.joiningFile(id), new byte[0]);
-            new NewNode(cluster, id, isController).create(members.clusterId(), port, NodePorts::isFree);
+            node.create(members.clusterId(), listeners);
         }
         if (raisesDefaults) {
             raiseDefaults();
@@ -131,10 +141,14 @@ final class AddNode {
         return 0;
     }
 
-    private List<String> steps(boolean exists, List<Integer> promoted, boolean raisesDefaults) {
+    private List<String> steps(
+            boolean exists, Map<String, String> listeners, List<Integer> promoted, boolean raisesDefaults) {
         var steps = new ArrayList<String>();
         if (!exists) {
-            steps.add("write " + cluster.file(id).getFileName() + " with free ports, and format its directory");
+            var settings = new StringJoiner(" and ");
+            listeners.forEach((key, value) -> settings.add(key + "=" + value));
+            steps.add("write " + cluster.file(id).getFileName() + " with " + settings);
+            steps.add("format its directory");
         }
         if (!exists && new SecureCluster(cluster).hasAuthority()) {
             steps.add("give it a certificate and the rights of a node");

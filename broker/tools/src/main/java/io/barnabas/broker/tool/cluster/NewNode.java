@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,28 +29,16 @@ record NewNode(LocalCluster cluster, int id, boolean isController) {
     /**
      * Creates the node. It counts only when its file has its name, so an interrupted call can be repeated.
      *
-     * @param firstPort where its ports begin; by default behind those of the copied node
+     * @param listeners what {@link #listeners} has chosen
      */
-    void create(String clusterId, Optional<Integer> firstPort, IntPredicate isFree)
-            throws IOException, InterruptedException {
-        int model = model();
-        var file = new NodeFile(cluster.file(model))
+    void create(String clusterId, Map<String, String> listeners) throws IOException, InterruptedException {
+        var file = new NodeFile(cluster.file(model()))
                 .titled(id)
                 .set("node.id", id)
                 .set("process.roles", isController ? "broker,controller" : "broker")
                 .set("log.dirs", cluster.directory(id));
         NOT_COPIED.forEach(file::remove);
-        var settings = cluster.settings(model);
-        var taken = takenPorts();
-        var listeners = settings.list("listeners").stream()
-                .filter(listener -> isController
-                        || settings.list("controller.listener.names").stream()
-                                .noneMatch(name -> listener.startsWith(name + "://")))
-                .toList();
-        file.set("listeners", withNewPorts(listeners, firstPort, taken, isFree));
-        if (!settings.list("admin.listeners").isEmpty()) {
-            file.set("admin.listeners", withNewPorts(settings.list("admin.listeners"), firstPort, taken, isFree));
-        }
+        listeners.forEach(file::set);
         var secure = new SecureCluster(cluster);
         if (secure.hasAuthority()) {
             secure.equip(id, file);
@@ -58,6 +47,27 @@ record NewNode(LocalCluster cluster, int id, boolean isController) {
         file.write(draft);
         format(BrokerConfig.load(draft, Map.of()), clusterId);
         Files.move(draft, cluster.file(id));
+    }
+
+    /**
+     * Chooses free ports, and returns the settings that have them.
+     *
+     * @param firstPort where they begin; by default behind those of the copied node
+     */
+    Map<String, String> listeners(Optional<Integer> firstPort, IntPredicate isFree) {
+        var chosen = new LinkedHashMap<String, String>();
+        var settings = cluster.settings(model());
+        var taken = takenPorts();
+        var listeners = settings.list("listeners").stream()
+                .filter(listener -> isController
+                        || settings.list("controller.listener.names").stream()
+                                .noneMatch(name -> listener.startsWith(name + "://")))
+                .toList();
+        chosen.put("listeners", withNewPorts(listeners, firstPort, taken, isFree));
+        if (!settings.list("admin.listeners").isEmpty()) {
+            chosen.put("admin.listeners", withNewPorts(settings.list("admin.listeners"), firstPort, taken, isFree));
+        }
+        return chosen;
     }
 
     private int model() {

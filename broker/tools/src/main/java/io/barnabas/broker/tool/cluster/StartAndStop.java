@@ -50,9 +50,12 @@ final class StartAndStop {
         boolean isSecure = options.has(SECURE);
         if (!cluster.nodes().isEmpty()) {
             if (nodes.isPresent() || port.isPresent()) {
-                throw new Refusal(
-                        "The cluster in " + cluster.home()
-                                + " already exists, so its nodes and ports cannot be changed. Leave out --nodes and --port, or choose another --data.");
+                throw new Refusal("The cluster in " + cluster.home()
+                        + " already exists, so this command cannot change its nodes and ports. Leave out --nodes and"
+                        + " --port, or choose another --data."
+                        + (nodes.isPresent()
+                                ? " \"barnabas cluster add\" adds a node, and \"barnabas cluster remove N\" removes one."
+                                : ""));
             }
             if (isSecure && !SecureCluster.exists(cluster)) {
                 throw new Refusal("The cluster in " + cluster.home() + " was created without " + SECURE

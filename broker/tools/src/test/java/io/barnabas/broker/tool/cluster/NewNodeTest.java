@@ -47,7 +47,8 @@ class NewNodeTest {
         var permissions = PosixFilePermissions.fromString("rw-r-----");
         Files.setPosixFilePermissions(cluster.file(1), permissions);
 
-        new NewNode(cluster, 4, true).create("id", Optional.empty(), port -> port != 9098);
+        var node = new NewNode(cluster, 4, true);
+        node.create("id", node.listeners(Optional.empty(), port -> port != 9098));
         new LocalVoters(cluster).writeAddresses();
 
         assertEquals(
@@ -67,7 +68,8 @@ class NewNodeTest {
 
     @Test
     void aNodeWithoutAControllerHasNoListenerForIt() throws Exception {
-        new NewNode(cluster, 4, false).create("id", Optional.of(20_000), port -> true);
+        var node = new NewNode(cluster, 4, false);
+        node.create("id", node.listeners(Optional.of(20_000), port -> true));
         assertFalse(config(4).isController());
         assertEquals("PLAINTEXT://127.0.0.1:20000", cluster.settings(4).text("listeners"));
     }
