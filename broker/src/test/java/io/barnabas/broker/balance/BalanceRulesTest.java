@@ -109,6 +109,18 @@ class BalanceRulesTest {
     }
 
     @Test
+    void aMoveToABrokerThatDiedDoesNotBlockTheRepairOfAnother() {
+        var world = filling();
+        world.stop(4);
+        world.stop(3);
+        world.pass(2 * STABLE_S);
+        assertEquals(0, world.replicasOn(4));
+        world.copies = true;
+        world.pass(2 * ABSENT_S);
+        assertEquals(0, world.replicasOn(3));
+    }
+
+    @Test
     void anEmptiedBrokerDoesNotCountAsAway() {
         var world = settled(5, 10, 2);
         world.stop(5);
