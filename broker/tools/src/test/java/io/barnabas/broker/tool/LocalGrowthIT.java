@@ -83,7 +83,8 @@ class LocalGrowthIT {
         assertTrue(active.find());
         var first = active.group(1);
         says(0, "barnabas cluster remove " + first, "give node 4 a vote");
-        says(0, "barnabas cluster remove " + first + " --yes", "is removed.");
+        var removal = sh(0, "barnabas cluster remove " + first + " --yes");
+        assertTrue(removal.contains("is removed.") && removal.contains("need another address now"), removal);
         says(0, "barnabas cluster remove " + first + " --yes", "Nothing is left to do.");
         assertTrue(Files.isDirectory(dir.resolve("cluster/node-" + first)));
         says(0, "barnabas cluster add --yes", "Node 5 works");

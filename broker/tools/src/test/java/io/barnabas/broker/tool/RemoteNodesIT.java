@@ -214,9 +214,14 @@ class RemoteNodesIT {
         says(0, "cluster remove 4", "Add --yes");
         says(2, "cluster remove 4 --yes --server " + fourth, "Stop it now");
         says(0, "config show broker 4", "cordoned.log.dirs");
+        says(0, "cluster status --wait", "Node 4 is cordoned");
+        says(0, "cluster balance --cancel", "Node 4 is no longer cordoned.");
+        assertFalse(run(0, "cluster status --wait").contains("cordoned"));
+        says(2, "cluster remove 4 --yes", "Node 4 is cordoned.");
         cluster.stop(4);
         says(1, "cluster upgrade --yes", "Node 4 does not answer.");
         says(0, "cluster remove 4 --yes --json", "{\"event\":\"removed\"");
+        says(0, "cluster balance --cancel", "No command is moving replicas.");
 
         cluster.addBroker(4);
         assertFalse(run(0, "config show broker 4").contains("cordoned.log.dirs"));

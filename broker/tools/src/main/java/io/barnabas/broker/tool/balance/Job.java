@@ -13,7 +13,7 @@ import io.barnabas.broker.client.balance.Plan;
  * What a command wants to have moved.
  *
  * @param name the command, such as "cluster remove 4", for messages
- * @param leaving the brokers that must lose their replicas
+ * @param leaving the brokers that are cordoned and must lose their replicas
  * @param planner called again after the moves, until its plan is empty
  * @param elects the topics whose preferred leaders are elected at the end
  * @param settings the configs of topics that change for good if the moves leave this layout and no obstacle

@@ -20,7 +20,7 @@ public final class LeftThrottle {
             var state = new MoveNotes(client).read();
             return state.note()
                     .map(Note::parse)
-                    .filter(note -> !note.earlier().isEmpty())
+                    .filter(note -> !note.throttled().isEmpty())
                     .filter(note -> state.commands().stream().allMatch(CommandId::isGone)
                             || System.currentTimeMillis() - note.timeMs() > SILENT_MS)
                     .map(note -> "\"barnabas " + Table.visible(note.command()) + "\" has left a replication throttle"

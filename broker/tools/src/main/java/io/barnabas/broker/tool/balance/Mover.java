@@ -83,7 +83,11 @@ public final class Mover {
         var plan = deadEnds.plan(job, layout, stuck);
         var settings = job.settings().apply(layout);
         int underWay = Math.max(0, new Reassignments(client).list().size() - stuck.size());
-        report.plan(plan, settings, underWay, rate);
+        var cordoned = layout.brokers().stream()
+                .filter(BrokerState::cordoned)
+                .map(BrokerState::id)
+                .toList();
+        report.plan(plan, settings, underWay, cordoned, rate);
         if (options.rate().isPresent()) {
             refuseLowRate(plan);
         }
@@ -94,7 +98,7 @@ public final class Mover {
         return claimed(job.name(), false, deadEnds, work -> complete(job, running(layout), work));
     }
 
-    /** Takes back the moves of the command that is at work, or has been, and restores the throttle. */
+    /** Takes back the moves of the command that is at work, or has been, restores the throttle, and lifts the cordons of removals. */
     public Outcome cancel() {
         var state = new MoveNotes(client).read();
         if (state.commands().isEmpty() && state.note().isEmpty()) {
@@ -104,6 +108,25 @@ public final class Mover {
         return claimed("cluster balance --cancel", true, new DeadEnds(client, Set.of()), work -> {
             takeBack(work);
             return finish(work, "The moves under way are cancelled; finished ones stay." + others(), List.of());
+        });
+    }
+
+    /** Forgets that a removal has cordoned a broker, because the removal ends. */
+    public Outcome forgetCordon(int broker) {
+        var noted = retries.get(new MoveNotes(client)::read).note().map(Note::parse);
+        if (noted.isEmpty() || !noted.get().cordoned().contains(broker)) {
+            return Outcome.DONE;
+        }
+        // What another command has left in the note stays under its name.
+        return claimed(noted.get().command(), false, new DeadEnds(client, Set.of()), work -> {
+            work.claim().ignoreCancel();
+            work.cordons().forget(broker);
+            var note = work.claim().note();
+            if (note.earlier().isEmpty() && note.moves().isEmpty()) {
+                work.claim().deleteNote(Map.of());
+            }
+            work.claim().release();
+            return Outcome.DONE;
         });
     }
 
@@ -132,13 +155,17 @@ public final class Mover {
         }
     }
 
-    private record Work(Claim claim, Throttle throttle, DeadEnds deadEnds, Moves moves) {}
+    private record Work(Claim claim, Throttle throttle, Cordons cordons, DeadEnds deadEnds, Moves moves) {}
 
     private Outcome claimed(String name, boolean cancels, DeadEnds deadEnds, Function<Work, Outcome> action) {
         var claim = new Claim(client, retries, report, pace, name, cancels);
         var throttle = new Throttle(client, claim, retries, report);
         var work = new Work(
-                claim, throttle, deadEnds, new Moves(client, deadEnds, claim, throttle, retries, report, pace, rate));
+                claim,
+                throttle,
+                new Cordons(client, claim, retries, report),
+                deadEnds,
+                new Moves(client, deadEnds, claim, throttle, retries, report, pace, rate));
         try (var hook = new Interruption()) {
             interruption = hook;
             client.giveUpWhen(retries::givesUp);
@@ -158,45 +185,63 @@ public final class Mover {
     /** Whatever ends the action, moves that go on keep their throttle, and without them none stays. */
     private Outcome tidily(Work work, Function<Work, Outcome> action) {
         try {
+            work.cordons().forgetOutdated();
             return action.apply(work);
         } catch (Stop stop) {
             if (stop.why() == Stop.Why.REPLACED) {
                 throw stop;
             }
-            boolean cancels = stop.why() == Stop.Why.CANCELLED;
-            throw new Stop(stop.why(), stop.getMessage() + " " + leave(work, cancels));
+            throw new Stop(
+                    stop.why(),
+                    stop.getMessage() + " "
+                            + leave(work, stop.why() == Stop.Why.CANCELLED ? Exit.CANCELLED : Exit.INTERRUPTED));
         } catch (ApiException e) {
-            throw new ApiException(e.error(), e.getMessage() + "\n" + leave(work, false));
+            throw new ApiException(e.error(), e.getMessage() + "\n" + leave(work, Exit.FAILED));
         }
     }
 
+    private enum Exit {
+        CANCELLED,
+        INTERRUPTED,
+        FAILED
+    }
+
     /** Ends early, and returns a sentence about what stays. */
-    private String leave(Work work, boolean cancels) {
+    private String leave(Work work, Exit exit) {
         var again = " Run the command again to continue, or \"barnabas cluster balance --cancel\".";
         retries.allowTidying();
         work.claim().ignoreCancel();
         try {
             try {
-                if (cancels) {
+                if (exit == Exit.CANCELLED) {
                     takeBack(work);
                 }
                 int running = work.moves().own().size();
                 if (running > 0) {
                     return "Still under way, with the throttle: " + Report.count(running, "move") + "."
-                            + work.claim().note().lowered() + again;
+                            + work.claim().note().lowered() + work.cordons().staying() + again;
                 }
+                // A removal that is refused at its first move, as for a missing right, leaves no cordon.
+                if (exit == Exit.FAILED && work.moves().tally().movesDone() == 0) {
+                    work.cordons().lift(work.cordons().added());
+                }
+                var cordons = work.cordons().staying();
                 return "No move of this command is under way."
-                        + work.throttle().restored(work.throttle().restore(Deadline.now(), pace.pollMs()));
+                        + work.throttle().restored(work.throttle().restore(Deadline.now(), pace.pollMs()))
+                        + (cordons.isEmpty() ? "" : cordons + again);
             } finally {
                 work.claim().release();
             }
         } catch (Stop | ApiException e) {
-            return "Moves and their throttle may be left: " + e.getMessage() + again;
+            return "Moves and their throttle may be left: " + e.getMessage()
+                    + work.cordons().staying() + again;
         }
     }
 
     private static void takeBack(Work work) {
-        work.moves().cancel(work.claim().note().moves());
+        // First, because the controller gives no partition on a cordoned broker its old order.
+        var uncordoned = work.cordons().lift(work.claim().note().cordoned());
+        work.moves().cancel(work.claim().note().moves(), uncordoned);
         var rest = work.moves().own();
         if (!rest.isEmpty()) {
             throw new ApiException(
@@ -207,6 +252,7 @@ public final class Mover {
 
     private Outcome complete(Job job, Set<Integer> expected, Work work) {
         work.claim().keep();
+        work.cordons().set(job.leaving());
         work.moves().resume();
         for (int plans = 1; ; plans++) {
             work.moves().awaitOthers();
@@ -237,11 +283,7 @@ public final class Mover {
             }
             int elected = elect(job, work.claim());
             var tally = work.moves().tally();
-            return finish(
-                    work,
-                    "Made " + Report.count(tally.movesDone(), "move") + ", copied " + new Size(tally.bytesDone())
-                            + ", and elected " + Report.count(elected, "preferred leader") + ".",
-                    obstacles);
+            return finish(work, Report.summary(tally.movesDone(), tally.bytesDone(), elected), obstacles);
         }
     }
 

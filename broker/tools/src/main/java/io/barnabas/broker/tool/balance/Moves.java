@@ -9,11 +9,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.Reassignments;
 import io.barnabas.broker.client.Reassignments.Ongoing;
 import io.barnabas.broker.client.balance.Move;
 import io.barnabas.broker.client.balance.Plan;
 import io.barnabas.broker.text.Size;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 
 /** Starts, watches and takes back the reassignments of one command, a portion at a time. */
@@ -78,9 +81,11 @@ final class Moves {
 
     /** Finishes the moves of an earlier command. One to a leaving broker is taken back, as that may be dead. */
     void resume() {
-        cancel(own().stream()
-                .filter(move -> !Collections.disjoint(move.added(), deadEnds.leaving()))
-                .toList());
+        cancel(
+                own().stream()
+                        .filter(move -> !Collections.disjoint(move.added(), deadEnds.leaving()))
+                        .toList(),
+                Set.of());
         var rest = withoutDeadEnds(own());
         if (!rest.isEmpty()) {
             report.notice("Continuing " + Report.count(rest.size(), "move") + " of an earlier command.");
@@ -229,8 +234,12 @@ final class Moves {
         }
     }
 
-    /** Takes moves back, except those that would lose records by that. */
-    void cancel(List<Move> moves) {
+    /**
+     * Takes moves back, except those that would lose records by that.
+     *
+     * @param uncordoned the brokers whose cordon has just been lifted
+     */
+    void cancel(List<Move> moves, Set<Integer> uncordoned) {
         if (moves.isEmpty()) {
             return;
         }
@@ -242,22 +251,57 @@ final class Moves {
                     .map(Look::id)
                     .toList());
         });
-        restoreOrder(moves);
+        restoreOrder(moves, uncordoned);
     }
 
     /** A cancelled move leaves the old replicas in another order, and thus with another preferred leader. */
-    private void restoreOrder(List<Move> moves) {
-        claim.change(() -> {
-            var ongoing = reassignments.list();
-            var look = Look.at(client, moves);
-            Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
-            for (var move : moves) {
-                var id = Look.id(move);
-                if (!move.onlyReorders() && !ongoing.containsKey(id) && look.hasOldReplicas(move)) {
-                    targets.put(id, move.before());
+    private void restoreOrder(List<Move> moves, Set<Integer> uncordoned) {
+        // The controller learns of a lifted cordon with the broker's next heartbeat.
+        var deadline = uncordoned.isEmpty() ? Deadline.now() : Deadline.in(pace.returnMs());
+        while (true) {
+            try {
+                claim.change(() -> reorder(moves));
+                return;
+            } catch (ApiException e) {
+                if (e.error() != ErrorCode.INVALID_REPLICA_ASSIGNMENT) {
+                    throw e;
+                }
+                if (deadline.hasPassed() || waitingCannotHelp(moves, uncordoned)) {
+                    // The controller refuses even a new order if one of the replicas is on a cordoned broker.
+                    report.notice("Some partitions have their old replicas, but may have another preferred leader. "
+                            + e.getMessage());
+                    return;
                 }
             }
-            reassignments.start(targets);
-        });
+            retries.pause(pace.pollMs());
+            claim.keep();
+        }
+    }
+
+    /** Whether each partition that is out of order has a replica on a broker whose cordon stays. */
+    private boolean waitingCannotHelp(List<Move> moves, Set<Integer> uncordoned) {
+        var look = retries.get(() -> Look.at(client, moves));
+        return moves.stream().filter(move -> isOutOfOrder(move, look)).allMatch(move -> move.before().stream()
+                .anyMatch(id -> !uncordoned.contains(id)
+                        && look.brokers().containsKey(id)
+                        && look.brokers().get(id).cordoned()));
+    }
+
+    private static boolean isOutOfOrder(Move move, Look look) {
+        return !move.onlyReorders()
+                && look.hasOldReplicas(move)
+                && !look.partitions().get(Look.id(move)).all().equals(move.before());
+    }
+
+    private void reorder(List<Move> moves) {
+        var ongoing = reassignments.list();
+        var look = Look.at(client, moves);
+        Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+        for (var move : moves) {
+            if (!ongoing.containsKey(Look.id(move)) && isOutOfOrder(move, look)) {
+                targets.put(Look.id(move), move.before());
+            }
+        }
+        reassignments.start(targets);
     }
 }

@@ -81,6 +81,20 @@ record Note(
         return new Note(command, timeMs, rest, restOfOurs, moves);
     }
 
+    /** The brokers that a removal has cordoned. */
+    List<Integer> cordoned() {
+        return earlier.keySet().stream()
+                .filter(Cordons::is)
+                .map(setting -> setting.broker().orElseThrow())
+                .sorted()
+                .toList();
+    }
+
+    /** The noted settings without the cordons. */
+    List<Setting> throttled() {
+        return earlier.keySet().stream().filter(Throttle::changes).toList();
+    }
+
     Note withMoves(List<Move> newMoves) {
         return new Note(command, timeMs, earlier, ours, newMoves);
     }
@@ -167,7 +181,7 @@ record Note(
                     default -> throw new IllegalArgumentException(entry);
                 };
         // Whoever may write the note must not get other configs changed with the rights of the next user.
-        if (!Throttle.changes(setting)) {
+        if (!Throttle.changes(setting) && !Cordons.is(setting)) {
             throw new IllegalArgumentException(entry);
         }
         found.accept(

@@ -43,7 +43,7 @@ public final class Replicate {
     /** Returns the exit code. Throws ApiException with a sentence if the change is refused. */
     public int run(Streams streams, MoveOptions options) {
         var topics = new Topics(client);
-        named.forEach(topics::existing);
+        named.forEach(name -> need(name, topics));
         int brokers = new Layouts(client).registered().size();
         if (replicas > brokers) {
             throw new ApiException(
@@ -59,6 +59,20 @@ public final class Replicate {
         advice(minimums).ifPresent(streams.err()::println);
         var job = new Job("topic replicate", Set.of(), this::plan, this::includes, this::settings);
         return new Mover(client, streams, options).run(job).exitCode();
+    }
+
+    private static void need(String name, Topics topics) {
+        try {
+            topics.existing(name);
+        } catch (ApiException e) {
+            if (e.error() != ErrorCode.INVALID_TOPIC_EXCEPTION) {
+                throw e;
+            }
+            throw new ApiException(
+                    e.error(),
+                    "\"" + name + "\" is not a valid name of a topic."
+                            + (name.contains(",") ? " Put spaces between topics, not commas." : ""));
+        }
     }
 
     private boolean includes(String topic) {

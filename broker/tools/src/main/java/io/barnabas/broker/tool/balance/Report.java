@@ -34,7 +34,7 @@ final class Report {
     }
 
     /** Shows a plan, with the configs that change after it, and the number of reassignments that it waits for. */
-    void plan(Plan plan, Map<Setting, String> settings, int underWay, long rate) {
+    void plan(Plan plan, Map<Setting, String> settings, int underWay, List<Integer> cordoned, long rate) {
         var brokers = new Table("broker", "replicas", "replicasAfter", "leaders", "leadersAfter", "size", "sizeAfter");
         Map<Integer, Plan.Load> afterwards = new HashMap<>();
         plan.after().forEach(load -> afterwards.put(load.broker(), load));
@@ -67,6 +67,7 @@ final class Report {
             event.put("rate", rate);
             event.put("underWay", underWay);
             event.put("brokers", brokers.maps());
+            event.put("cordoned", cordoned);
             event.put("moves", moves.maps());
             event.put("configs", configs.maps());
             event.put("obstacles", obstacles(plan.obstacles()).maps());
@@ -75,6 +76,10 @@ final class Report {
         }
         List<String> lines = new ArrayList<>(brokers.lines());
         lines.add("");
+        if (!cordoned.isEmpty()) {
+            cordoned.forEach(id -> lines.add("Broker " + id + " is cordoned, so it gets no new replicas."));
+            lines.add("");
+        }
         if (!plan.isEmpty()) {
             lines.addAll(moves.lines());
             more(plan.moves().size(), lines);
@@ -83,11 +88,11 @@ final class Report {
         settings.forEach((setting, value) ->
                 lines.add("Topic " + setting.name() + " gets " + setting.key() + "=" + value + " at the end."));
         if (underWay > 0) {
-            lines.add("First, " + count(underWay, "reassignment") + " under way must end.");
+            lines.add("Already under way, and finished first: " + count(underWay, "move") + ".");
         }
         lines.add(
                 plan.isEmpty()
-                        ? "No replica is to be moved."
+                        ? (underWay > 0 ? "No other move is needed." : "No replica is to be moved.")
                         : count(plan.moves().size(), "move") + ", " + new Size(plan.bytesToCopy()) + " to copy, at "
                                 + new Size(rate) + "/s for each broker.");
         lines.forEach(this::line);
@@ -142,9 +147,17 @@ final class Report {
     }
 
     static String text(Tally.State state) {
-        return (int) (state.fraction() * 100) + "% of " + new Size(state.bytes()) + ", " + state.movesDone() + " of "
+        return (int) (state.fraction() * 100) + "%" + (state.bytes() > 0 ? " of " + new Size(state.bytes()) : "") + ", "
+                + state.movesDone() + " of "
                 + count(state.moves(), "move")
                 + (state.secondsLeft() == null ? "" : ", " + time(state.secondsLeft()) + " left");
+    }
+
+    /** What a command has done. */
+    static String summary(int moves, long bytes, int elected) {
+        var copied = bytes > 0 ? " and copied " + new Size(bytes) : "";
+        return (moves == 0 ? "No move was made." : "Made " + count(moves, "move") + copied + ".")
+                + (elected == 0 ? "" : " Elected " + count(elected, "preferred leader") + ".");
     }
 
     private static String time(long seconds) {
@@ -155,7 +168,15 @@ final class Report {
     }
 
     void notice(String sentence) {
-        var event = event("notice");
+        tell("notice", sentence);
+    }
+
+    void step(String sentence) {
+        tell("step", sentence);
+    }
+
+    private void tell(String name, String sentence) {
+        var event = event(name);
         event.put("message", sentence);
         say(event, sentence);
     }

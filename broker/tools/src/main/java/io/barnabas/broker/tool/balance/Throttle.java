@@ -219,7 +219,7 @@ final class Throttle {
     }
 
     /**
-     * Restores everything, and deletes the note. Only a broker itself takes its rate, so the note stays for those that
+     * Restores everything, and deletes the note unless it has {@link Cordons}. Only a broker itself takes its rate, so the note stays for those that
      * are still down at the deadline. Returns these.
      */
     Set<Integer> restore(Deadline deadline, int pollMs) {
@@ -235,10 +235,12 @@ final class Throttle {
         }
         var defaults = noted(setting -> setting.broker().isEmpty());
         var due = retries.get(() -> due(defaults));
-        if (away.isEmpty()) {
+        if (!away.isEmpty()) {
+            claim.write(claim.note().without(defaults.keySet()), due);
+        } else if (claim.note().cordoned().isEmpty()) {
             claim.deleteNote(due);
         } else {
-            claim.write(claim.note().without(defaults.keySet()), due);
+            claim.write(claim.note().without(claim.note().throttled()), due);
         }
         rate = 0;
         covered.clear();
@@ -281,7 +283,7 @@ final class Throttle {
 
     private Map<Setting, Optional<String>> noted(Predicate<Setting> which) {
         Map<Setting, Optional<String>> some = new HashMap<>(claim.note().earlier());
-        some.keySet().removeIf(which.negate());
+        some.keySet().removeIf(which.negate().or(Cordons::is));
         return some;
     }
 }

@@ -262,6 +262,7 @@ final class ClusterQuestions {
         var address = addresses.get(id);
         var status = ClusterState.Status.DOWN;
         List<String> failedDirs = List.of();
+        boolean cordoned = false;
         try {
             ends.put(id, logEnds(address, id, topics));
             status = isUnfenced ? ClusterState.Status.UP : ClusterState.Status.FENCED;
@@ -271,10 +272,14 @@ final class ClusterQuestions {
                     .filter(dir -> dir.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code())
                     .map(DescribeLogDirsResult::logDir)
                     .toList();
+            var working = dirs.stream()
+                    .filter(dir -> dir.errorCode() == ErrorCode.NONE.code())
+                    .toList();
+            cordoned = !working.isEmpty() && working.stream().allMatch(DescribeLogDirsResult::isCordoned);
         } catch (ApiException noAnswer) {
             // The node is down, although the controller may not have noticed yet.
         }
-        return new ClusterState.Node(id, address.toString(), status, ages.apply(id), failedDirs);
+        return new ClusterState.Node(id, address.toString(), status, ages.apply(id), failedDirs, cordoned);
     }
 
     /** The controllers; an error if none is active. */

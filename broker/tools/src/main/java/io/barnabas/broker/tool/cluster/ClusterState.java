@@ -34,8 +34,13 @@ record ClusterState(
      *
      * @param age how long its process has been running; null if that is unknown
      * @param failedDirs its log directories that are offline
+     * @param cordoned whether none of the others takes new replicas
      */
-    record Node(int id, String address, Status status, Duration age, List<String> failedDirs) {
+    record Node(int id, String address, Status status, Duration age, List<String> failedDirs, boolean cordoned) {
+        Node(int id, String address, Status status, Duration age, List<String> failedDirs) {
+            this(id, address, status, age, failedDirs, false);
+        }
+
         Node(int id, String address, Status status, Duration age) {
             this(id, address, status, age, List.of());
         }
@@ -190,6 +195,11 @@ record ClusterState(
                         + ". Repair or replace the disk, and restart the node.");
             }
         }
+        nodes.stream()
+                .filter(Node::cordoned)
+                .forEach(node -> lines.add("Node " + node.id() + " is cordoned (cordoned.log.dirs), so it gets no new"
+                        + " replicas. If \"barnabas cluster remove\" did that, repeat it, or give up with \"barnabas"
+                        + " cluster balance --cancel\"."));
         if (controllerId < 0) {
             lines.add("No controller is active: more than half of the controllers "
                     + (voters.isEmpty() ? "" : voters + " ") + "must run.");

@@ -13,6 +13,7 @@ import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.Layouts;
 import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.broker.client.balance.Planner;
+import io.barnabas.broker.tool.balance.Cordons;
 import io.barnabas.broker.tool.balance.Job;
 import io.barnabas.broker.tool.balance.Mover;
 import io.barnabas.broker.tool.launch.Refusal;
@@ -29,7 +30,6 @@ final class RemoveNode {
     /** The exit code if the user must stop the node. */
     private static final int STILL_RUNS = 2;
 
-    private static final String CORDON = "cordoned.log.dirs";
     private static final int PAUSE_MS = 500;
 
     private final ClusterCall call;
@@ -89,9 +89,6 @@ final class RemoveNode {
             return 0;
         }
 
-        if (members.isUnfenced(id)) {
-            cordon();
-        }
         if (isBroker) {
             var outcome = mover.run(job);
             if (outcome == Mover.Outcome.STOPPED) {
@@ -109,7 +106,13 @@ final class RemoveNode {
         }
         // Somebody may have assigned it a replica before the cordon counted, or on a cluster without cordons.
         needNoReplicas();
+        if (isBroker && mover.forgetCordon(id) == Mover.Outcome.STOPPED) {
+            return Mover.Outcome.STOPPED.exitCode();
+        }
         forget();
+        if (home.isPresent()) {
+            tellAddresses(members);
+        }
         if (home.isPresent() && new SecureCluster(home.get()).hasAuthority()) {
             report.note("Running nodes may accept its certificate as that of a super user until they are restarted.");
         }
@@ -119,6 +122,19 @@ final class RemoveNode {
                         + home.map(cluster -> ": " + cluster.directory(id)).orElse("."),
                 Map.of("node", id));
         return 0;
+    }
+
+    /** Many clients know only one address, and the commands for topics try localhost:9092. */
+    private void tellAddresses(Members before) {
+        var others = before.brokers().entrySet().stream()
+                .filter(broker -> broker.getKey() != id && before.isUnfenced(broker.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+        if (before.brokers().containsKey(id) && !others.isEmpty()) {
+            report.note(
+                    "Clients and commands that connect to " + before.brokers().get(id)
+                            + " need another address now: --bootstrap-server " + String.join(",", others));
+        }
     }
 
     /** A controller without a vote is in no list, and an interrupted command may have left its last steps. */
@@ -217,19 +233,7 @@ final class RemoveNode {
         membership.read();
         if (hasReplicas()) {
             throw new Refusal("Node " + id + " still has replicas, so it stays in the cluster. The same command goes on"
-                    + " from here.");
-        }
-    }
-
-    private void cordon() {
-        try {
-            configs.alter(ConfigAdmin.Type.BROKER, Integer.toString(id), Map.of(CORDON, "*"));
-            report.step("Node " + id + " is cordoned.");
-        } catch (ApiException e) {
-            if (e.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
-                throw e;
-            }
-            report.note("Node " + id + " is not cordoned, so it may get replicas of new topics. " + e.getMessage());
+                    + " from here, and \"barnabas cluster balance --cancel\" gives up and lifts its cordon.");
         }
     }
 
@@ -290,13 +294,13 @@ final class RemoveNode {
     private void uncordon() {
         try {
             configs.alterAtController(
-                    ConfigAdmin.Type.BROKER, Integer.toString(id), Collections.singletonMap(CORDON, null));
+                    ConfigAdmin.Type.BROKER, Integer.toString(id), Collections.singletonMap(Cordons.KEY, null));
         } catch (ApiException e) {
             if (e.error() != ErrorCode.INVALID_REQUEST && e.error() != ErrorCode.INVALID_CONFIG) {
                 throw e;
             }
-            report.note("If a new node gets the id " + id + ", run \"barnabas config unset broker " + id + " " + CORDON
-                    + "\".");
+            report.note("If a new node gets the id " + id + ", run \"barnabas config unset broker " + id + " "
+                    + Cordons.KEY + "\".");
         }
     }
 }

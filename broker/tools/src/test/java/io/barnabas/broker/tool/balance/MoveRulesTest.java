@@ -123,6 +123,14 @@ class MoveRulesTest {
     }
 
     @Test
+    void nothingIsSaidAboutNoBytes() {
+        assertEquals("50%, 1 of 2 moves", Report.text(new Tally.State(1, 2, 0, 0, null)));
+        assertEquals("No move was made.", Report.summary(0, 0, 0));
+        assertEquals("Made 2 moves. Elected 1 preferred leader.", Report.summary(2, 0, 1));
+        assertEquals("Made 1 move and copied 5 B.", Report.summary(1, 5, 0));
+    }
+
+    @Test
     void aTerminalGetsABarThatNoticesReplace() {
         var out = new ByteArrayOutputStream();
         var print = new PrintStream(out, true, UTF_8);

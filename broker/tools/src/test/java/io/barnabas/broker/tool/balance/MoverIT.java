@@ -73,6 +73,9 @@ class MoverIT {
     private static final String LEADER_RATE = Throttle.RATES.get(0);
     private static final String FOLLOWER_RATE = Throttle.RATES.get(1);
 
+    private static final String CORDON = "cordoned.log.dirs";
+    private static final Setting CORDON_OF_1 = Setting.ofBroker(1, CORDON);
+
     @TempDir
     static Path dir;
 
@@ -133,6 +136,7 @@ class MoverIT {
         } finally {
             // So that one failure does not fail the other tests.
             new TopicAdmin(client).delete(topic);
+            new OwnConfigs(client).write(Map.of(CORDON_OF_1, Optional.empty()));
             pace = Attempt.IMPATIENT;
             begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "");
         }
@@ -165,6 +169,7 @@ class MoverIT {
             all.add(Setting.ofAllBrokers(key));
             cluster.running().keySet().forEach(id -> all.add(Setting.ofBroker(id, key)));
         }
+        cluster.running().keySet().forEach(id -> all.add(Setting.ofBroker(id, CORDON)));
         List.of(MoveNotes.NOTE, MoveNotes.COMMANDS).forEach(key -> all.add(Setting.ofAllBrokers(key)));
         List.of(Throttle.LEADERS, Throttle.FOLLOWERS, Throttle.MIN_IN_SYNC)
                 .forEach(key -> all.add(Setting.ofTopic(topic, key)));
@@ -197,9 +202,13 @@ class MoverIT {
 
     /** Gives partition 0 these replicas. */
     private Attempt move(MoveOptions options, Integer... target) {
+        return move(options, Set.of(), target);
+    }
+
+    private Attempt move(MoveOptions options, Set<Integer> leaving, Integer... target) {
         var name = topic;
         var after = List.of(target);
-        var job = new Job("test", Set.of(), layout -> {
+        var job = new Job("test", leaving, layout -> {
             var moves = layout.partitions().stream()
                     .filter(p -> p.topic().equals(name)
                             && p.index() == 0
@@ -256,7 +265,7 @@ class MoverIT {
                 .collect(Collectors.groupingBy(id -> id, Collectors.counting())));
         eventually(true, () -> partitions(topic).stream()
                 .allMatch(partition -> partition.leader() == partition.all().get(0)));
-        begin(FAST, mover -> mover.run(Balance.JOB)).assertEnd(Mover.Outcome.DONE, "Made 0 moves");
+        begin(FAST, mover -> mover.run(Balance.JOB)).assertEnd(Mover.Outcome.DONE, "No move was made.");
     }
 
     @Test
@@ -273,8 +282,60 @@ class MoverIT {
         assertEquals("0:2", during.get(Setting.ofTopic(topic, Throttle.FOLLOWERS)));
         assertFalse(during.containsKey(Setting.ofBroker(2, FOLLOWER_RATE)));
 
-        move(FAST, 2).assertEnd(Mover.Outcome.DONE, "Continuing 1 move");
+        var second = move(FAST, 2);
+        second.assertEnd(Mover.Outcome.DONE, "Continuing 1 move");
+        second.assertPrinted("No other move is needed.");
         assertReplicas(2);
+    }
+
+    /** Begins to replace broker 1, the preferred leader of a partition on 1 and 2. */
+    private Attempt removeSlowly() {
+        return move(SLOW, Set.of(1), 3, 2).awaitOutput("0 of 1 move");
+    }
+
+    @Test
+    void givesUpAnInterruptedRemovalInOneStep() throws Exception {
+        create("kept", 1, List.of(1, 2));
+        fill();
+        removeSlowly().interrupt().assertEnd(Mover.Outcome.STOPPED, "Node 1 stays cordoned.");
+        eventually("*", () -> configs().get(CORDON_OF_1));
+        begin(new MoveOptions(false, false, OptionalLong.empty()), mover -> mover.run(Balance.JOB))
+                .assertEnd(Mover.Outcome.SHOWN, "Broker 1 is cordoned");
+        begin(new MoveOptions(false, true, OptionalLong.empty()), mover -> mover.run(Balance.JOB))
+                .assertEnd(Mover.Outcome.SHOWN, "\"cordoned\":[1]");
+        removeSlowly().interrupt().assertEnd(Mover.Outcome.STOPPED, "Node 1 stays cordoned.");
+        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "Node 1 is no longer cordoned.");
+        assertReplicas(1, 2);
+    }
+
+    @Test
+    void givesUpARemovalThatIsAtWork() throws Exception {
+        create("atwork", 1, List.of(1, 2));
+        fill();
+        var removal = removeSlowly();
+        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
+        removal.assertEnd(Mover.Outcome.STOPPED, "Node 1 is no longer cordoned.");
+        assertReplicas(1, 2);
+    }
+
+    @Test
+    void theCordonOfARemovalOutlastsOtherCommands() throws Exception {
+        create("emptied", 1, List.of(1));
+        move(FAST, Set.of(1), 2).assertEnd(Mover.Outcome.DONE, "Node 1 is cordoned.");
+        move(FAST, 3).assertEnd(Mover.Outcome.DONE, "Made 1 move");
+        assertEquals("*", configs().get(CORDON_OF_1));
+        assertEquals(Optional.empty(), LeftThrottle.sentence(client));
+        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "Node 1 is no longer cordoned.");
+    }
+
+    @Test
+    void keepsTheCordonOfAnOperator() throws Exception {
+        create("operated", 1, List.of(1, 2));
+        fill();
+        setByHand(CORDON_OF_1, "*");
+        removeSlowly().interrupt().assertEnd(Mover.Outcome.STOPPED, "Still under way");
+        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "another preferred leader");
+        eventually(Set.of(1, 2), () -> Set.copyOf(partitions(topic).get(0).all()));
     }
 
     @Test
@@ -302,6 +363,8 @@ class MoverIT {
         fill();
         var first = moveSlowly(2);
         begin(FAST, mover -> mover.run(Balance.JOB)).assertEnd(null, "Another command is moving replicas");
+        move(FAST, Set.of(1), 3).assertEnd(null, "Another command is moving replicas");
+        assertFalse(configs().containsKey(CORDON_OF_1));
         begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
         first.assertEnd(Mover.Outcome.STOPPED, "Stopped by");
         assertReplicas(1);
@@ -483,6 +546,7 @@ class MoverIT {
         assertCommand(1, "needs 1 or more", "topic replicate guarded --replicas 0");
         assertCommand(1, "the cluster has 3", "topic replicate guarded --replicas 4");
         assertCommand(1, "There is no topic garded", "topic replicate garded --replicas 2");
+        assertCommand(1, "\"a,b\" is not a valid name of a topic. Put spaces", "topic replicate a,b --replicas 2");
         assertCommand(1, "--rate needs", "topic replicate guarded --replicas 2 --rate fast");
 
         var line = "topic replicate --all --replicas 2 --yes";
@@ -494,6 +558,7 @@ class MoverIT {
             assertCommand(1, "you may not see guarded", line);
             setAcls(List.of(ofOther, mayLook, maySee));
             assertCommand(1, "needs DESCRIBE and ALTER_CONFIGS on the topic", line);
+            move(FAST, Set.of(1), 2).assertEnd(null, "Node 1 is no longer cordoned.");
         } finally {
             setAcls(List.of());
         }
