@@ -85,11 +85,14 @@ final class FewerMoves {
         }
     }
 
+    static boolean canSearch(Tally tally) {
+        return tally.open.stream().mapToLong(tally::total).sum() * tally.brokers() <= MAX_EDGES;
+    }
+
     /** Searches until a fresh search finds nothing, because a change leaves some distances of its own search stale. */
     static void take(Tally tally, Budget whole) {
-        long edges = tally.open.stream().mapToLong(tally::total).sum() * tally.brokers();
         Budget budget = whole.part(LOOKS);
-        boolean again = edges <= MAX_EDGES;
+        boolean again = canSearch(tally);
         while (again && tally.cost().moves() > 0 && budget.lasts()) {
             again = new FewerMoves(tally, budget).search();
         }

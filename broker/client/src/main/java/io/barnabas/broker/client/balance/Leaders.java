@@ -8,6 +8,8 @@ import java.util.Map;
 
 /** Evens out the preferred leaders. */
 final class Leaders {
+    static final String REASON = "Evens out the leaders.";
+
     /** What it costs to count the leader of a partition anew. */
     private static final int SETUP_LOOKS = 10;
 
@@ -32,9 +34,15 @@ final class Leaders {
 
     /**
      * Trades leading replicas for following ones where no order is even: a broker with many partitions of one replica
-     * must lead them all. The counts of replicas stay as even as they are. Returns whether anything has changed.
+     * must lead them all. The counts of replicas stay as even as they are.
      */
-    static boolean trade(Cluster cluster, Budget budget) {
+    static void trade(Cluster cluster, Budget budget) {
+        while (tradeOnceForEachPair(cluster, budget)) {
+            reorder(cluster, budget);
+        }
+    }
+
+    private static boolean tradeOnceForEachPair(Cluster cluster, Budget budget) {
         int[] leaders = cluster.leaders();
         List<Broker> fewestFirst = cluster.replicas.open.stream()
                 .sorted(Comparator.comparingInt(broker -> leaders[broker.index]))
@@ -108,7 +116,7 @@ final class Leaders {
     }
 
     private static void send(Cluster cluster, Replica replica, Broker to) {
-        replica.partition.because("Evens out the leaders.");
+        replica.partition.because(REASON);
         cluster.replicas.move(replica, to);
     }
 }

@@ -27,6 +27,10 @@ final class Partition {
     private int copies;
     private boolean balanced;
     private String reason;
+    private Broker pin;
+
+    /** All that steps change, so that a search can go back. */
+    record Saved(List<Broker> brokers, Broker leader, String reason) {}
 
     Partition(PartitionState state, int topic, List<Broker> brokers) {
         this.state = state;
@@ -152,6 +156,37 @@ final class Partition {
         leader = broker;
     }
 
+    /** Keeps the replica on that broker where it is. */
+    void pinTo(Broker broker) {
+        pin = broker;
+    }
+
+    void unpin() {
+        pin = null;
+    }
+
+    boolean isPinned() {
+        return pin != null;
+    }
+
+    boolean isPinnedTo(Broker broker) {
+        return pin == broker;
+    }
+
+    Saved save() {
+        return new Saved(Stream.of(replicas).map(Replica::broker).toList(), leader, reason);
+    }
+
+    void restore(Saved saved, Tally tally) {
+        for (int i = 0; i < replicas.length; i++) {
+            if (broker(i) != saved.brokers.get(i)) {
+                tally.move(replicas[i], saved.brokers.get(i));
+            }
+        }
+        leader = saved.leader;
+        reason = saved.reason;
+    }
+
     /** Notes why the partition moves. The first reason is the most urgent, and stays. */
     void because(String sentence) {
         if (reason == null) {
@@ -219,7 +254,7 @@ final class Partition {
                 .distinct()
                 .map(Broker::id)
                 .toList();
-        because(copies > 0 ? "Evens out the replicas." : "Evens out the leaders.");
+        because(copies > 0 ? "Evens out the replicas." : Leaders.REASON);
         return Optional.of(new Move(state.topic(), state.index(), state.replicas(), after, copies * size, reason));
     }
 }

@@ -28,9 +28,11 @@ public final class Planner {
         RackSpread.run(cluster);
         Budget forLeaders = cluster.newBudget();
         evenOut(cluster, forLeaders);
+        FewerTrades.trade(cluster, forLeaders);
         ByteSwaps bytes = new ByteSwaps(cluster);
-        while (Leaders.trade(cluster, forLeaders) || bytes.run()) {
+        while (bytes.run()) {
             Leaders.reorder(cluster, forLeaders);
+            Leaders.trade(cluster, forLeaders);
         }
         reportLackOfRoom(cluster);
         return cluster.plan();

@@ -67,7 +67,9 @@ final class Replica extends Movable {
 
     /** Tells whether it may move just to even things out. A copy that is only planned can always go elsewhere. */
     boolean isLoose() {
-        return broker.open && ((partition.isBalanced() && !partition.dependsOn(broker)) || isCopy);
+        return broker.open
+                && !partition.isPinnedTo(broker)
+                && ((partition.isBalanced() && !partition.dependsOn(broker)) || isCopy);
     }
 
     boolean keepsRacksApart(Broker to) {

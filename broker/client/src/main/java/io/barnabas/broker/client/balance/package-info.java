@@ -12,7 +12,8 @@
  *   <li>{@code RackSpread} puts the replicas of each partition into different racks.
  *   <li>{@code EvenCounts} evens out the replicas. {@code DirectSteps} does the bulk, {@code BrokerCycles} finds the
  *       steps that help only together, and {@code FewerMoves} looks for the same counts with fewer moves.
- *   <li>{@code Leaders} evens out the preferred leaders, with {@code EvenCounts} again.
+ *   <li>{@code Leaders} evens out the preferred leaders, with {@code EvenCounts} again. Where that takes copies,
+ *       {@code FewerTrades} looks for a placement that needs fewer.
  *   <li>{@code ByteSwaps} swaps large replicas for small ones.
  * </ol>
  *
