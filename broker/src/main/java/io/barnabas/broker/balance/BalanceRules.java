@@ -1,7 +1,6 @@
 package io.barnabas.broker.balance;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -63,12 +62,6 @@ final class BalanceRules {
         var steps = new ArrayList<Step>();
         if (areManyAway()) {
             rounds.clear();
-            // A broker may count as missed only because of a move to it, which would block everything for ever.
-            reassignments.underWay().forEach((name, partition) -> {
-                if (mayBeAutomatic(name) && Collections.disjoint(partition.addingReplicas(), partition.isr())) {
-                    giveUpIfHopeless(name, partition, steps);
-                }
-            });
         } else {
             reassignments.underWay().forEach((name, partition) -> giveUpIfHopeless(name, partition, steps));
             for (var cause : Cause.values()) {
@@ -110,6 +103,7 @@ final class BalanceRules {
         reassignments.own().forEach(move -> movedMs.put(move.cause(), nowMs));
         var news = reassignments.observe(image.topics(), settings.pauseMs(), nowMs);
         var brokers = new TreeSet<>(reassignments.holders());
+        reassignments.underWay().values().forEach(partition -> brokers.addAll(partition.addingReplicas()));
         image.cluster().brokers().forEach(broker -> brokers.add(broker.id()));
         presence.observe(image.cluster(), brokers, settings, nowMs);
         presence.keepOnly(brokers);
@@ -174,15 +168,12 @@ final class BalanceRules {
         if (presence.isAwayFor(target, move == null ? settings.absentMs() : settings.patienceMs(), now.nowMs())) {
             return "Its target, broker " + target + ", stays away.";
         }
-        if (mayBeAutomatic(name)
+        boolean mayBeAutomatic = move != null || reassignments.isInherited(name);
+        if (mayBeAutomatic
                 && disks.percent(target) > settings.giveUpPercent(move == null ? Cause.REPAIR : move.cause())) {
             return "A disk of its target, broker " + target + ", is " + Math.round(disks.percent(target)) + " % full.";
         }
         return null;
-    }
-
-    private boolean mayBeAutomatic(TopicPartition name) {
-        return reassignments.own(name) != null || reassignments.isInherited(name);
     }
 
     /** Drops a round that no longer fits, and plans the next one when it is time. */

@@ -99,7 +99,11 @@ final class Reassignments {
         for (var topic : next.all()) {
             TopicImage earlier = topics == null ? null : topics.byId(topic.id());
             for (var partition : topic.partitions()) {
-                holders.addAll(partition.replicas());
+                for (int id : partition.replicas()) {
+                    if (!partition.addingReplicas().contains(id)) {
+                        holders.add(id);
+                    }
+                }
                 if (partition.isReassigning()) {
                     underWay.put(new TopicPartition(topic.name(), partition.partition()), partition);
                 }
@@ -168,7 +172,7 @@ final class Reassignments {
                 .count();
     }
 
-    /** Returns the brokers that have replicas, registered or not. */
+    /** Returns the brokers that have replicas, registered or not. One that is being added does not count yet. */
     Set<Integer> holders() {
         return holders;
     }

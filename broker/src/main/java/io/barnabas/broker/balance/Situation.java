@@ -40,7 +40,10 @@ record Situation(
         return image.cluster().isActive(id);
     }
 
-    /** Tells whether a broker is away and has replicas. Nobody misses an empty one. */
+    /**
+     * Tells whether a broker is away and has replicas. Nobody misses an empty one. Otherwise a move to a new broker that
+     * dies could make too many seem away, and would then never be given up.
+     */
     boolean isMissed(int id) {
         return !isUp(id) && reassignments.holders().contains(id);
     }

@@ -49,17 +49,21 @@ final class MoveHistory {
 
     private void check(MetadataImage before, MetadataImage after) {
         int moving = 0;
+        int begunBefore = begun;
         for (var topic : after.topics().all()) {
             var earlier = before.topics().byId(topic.id());
             for (var partition : topic.partitions()) {
-                moving += partition.isReassigning() ? 1 : 0;
+                moving += partition.isReassigning() && partition.leader() != PartitionImage.NO_LEADER ? 1 : 0;
                 var was = earlier == null ? partition : earlier.partition(partition.partition());
                 if (!was.replicas().equals(partition.replicas())) {
                     changed(topic.name() + "-" + partition.partition(), was, partition, before);
                 }
             }
         }
-        check(moving <= maxMoves, moving + " partitions move at once, but the limit is " + maxMoves);
+        // A move without a leader copies nothing and takes no place. It may go on at any time.
+        check(
+                begun == begunBefore || moving <= maxMoves,
+                moving + " partitions move at once, but the limit is " + maxMoves);
     }
 
     private void changed(String name, PartitionImage was, PartitionImage now, MetadataImage before) {
@@ -75,15 +79,18 @@ final class MoveHistory {
             begun++;
             var down = down(before);
             check(down.size() <= maxDown, name + " begins to move while the brokers " + down + " are down");
-            check(added.stream().noneMatch(down::contains), name + " moves to a broker that is down: " + added);
+            check(
+                    added.stream().allMatch(before.cluster()::isActive),
+                    name + " moves to a broker that is down: " + added);
         }
     }
 
-    /** The fenced brokers that have replicas. One that has none is missed by nobody. */
+    /** The fenced brokers that have replicas. One that is only getting its first ones is missed by nobody. */
     private static List<Integer> down(MetadataImage image) {
         return image.topics().all().stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .flatMap(partition -> partition.replicas().stream())
+                .flatMap(partition -> partition.replicas().stream()
+                        .filter(id -> !partition.addingReplicas().contains(id)))
                 .distinct()
                 .filter(id -> image.cluster().broker(id).fenced())
                 .toList();
