@@ -81,6 +81,10 @@ class PlannerPropertiesTest {
         });
     }
 
+    /**
+     * The solver ignores leaders, so its minimum is a lower bound. For about one seed in a thousand, such as 1153, even
+     * leaders cost a copy more, and no plan can pass. {@link FewerTradesTest} has that layout.
+     */
     @Test
     void equalSizesTakeAtMostATenthMoreCopiesThanTheMinimum() {
         forEachSeed(random -> {
