@@ -14,6 +14,8 @@ import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -425,8 +427,32 @@ class CordonedLogDirsIT {
         });
     }
 
+    /** An intended difference: Kafka refuses a reassignment in which a cordoned broker only keeps its replica. */
+    @Test
+    void aCordonedBrokerKeepsItsReplica() {
+        for (var product : List.of(Product.APACHE_KAFKA, Product.BARNABAS)) {
+            lines(product, "keeps", run -> {
+                run.start(null);
+                run.noteCreated(automatic("t", 1), 1);
+                run.replace("*");
+                run.noteCordoned("a", "b", "c");
+                var request = new AlterPartitionReassignmentsRequestData().setTimeoutMs(30_000);
+                var partition =
+                        new AlterPartitionReassignmentsRequestData.ReassignablePartition().setReplicas(List.of(1));
+                request.topics()
+                        .add(new AlterPartitionReassignmentsRequestData.ReassignableTopic()
+                                .setName("t")
+                                .setPartitions(List.of(partition)));
+                AlterPartitionReassignmentsResponseData response = run.session.quietly(request, 0);
+                assertEquals(
+                        product == Product.BARNABAS ? 0 : 39,
+                        response.responses().get(0).partitions().get(0).errorCode());
+            });
+        }
+    }
+
     /**
-     * This is the only intended difference between the products: if a cordoned directory does not exist any more, Kafka
+     * The other intended difference between the products: if a cordoned directory does not exist any more, Kafka
      * ignores all configs that were set at run time.
      */
     @Test

@@ -19,6 +19,14 @@ final class Assignments {
      *     any
      */
     static String refusal(ClusterImage cluster, List<Integer> replicas, int replicationFactor) {
+        return refusal(cluster, replicas, replicationFactor, List.of());
+    }
+
+    /**
+     * The same for an existing partition. Kafka would refuse a cordoned broker even if it only keeps its replica, so
+     * that no other replica of the partition could be moved.
+     */
+    static String refusal(ClusterImage cluster, List<Integer> replicas, int replicationFactor, List<Integer> present) {
         if (replicas.isEmpty()) {
             return "The manual partition assignment includes an empty replica list.";
         }
@@ -31,7 +39,7 @@ final class Assignments {
                 return "The manual partition assignment includes broker " + broker
                         + ", but no such broker is registered.";
             }
-            if (!registered.takesReplicas()) {
+            if (!registered.takesReplicas() && !present.contains(broker)) {
                 return "The manual partition assignment includes broker " + broker
                         + ", but all its log directories are cordoned.";
             }

@@ -68,7 +68,7 @@ final class ReassignmentsDecider {
         if (asked.replicas() == null) {
             return cancel(image, topic, partition, records);
         }
-        var invalid = Assignments.refusal(image.cluster(), asked.replicas(), -1);
+        var invalid = Assignments.refusal(image.cluster(), asked.replicas(), -1, partition.replicas());
         if (invalid != null) {
             return Refusal.invalidAssignment(invalid);
         }

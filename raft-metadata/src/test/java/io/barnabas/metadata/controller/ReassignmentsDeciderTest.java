@@ -11,6 +11,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse.ReassignablePartitionResponse;
 import io.barnabas.protocol.message.AlterPartitionRequest;
+import io.barnabas.protocol.metadata.BrokerRegistrationChangeRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,25 @@ class ReassignmentsDeciderTest {
 
     private PartitionImage partition() {
         return image.topics().byName("t").partition(0);
+    }
+
+    @Test
+    void aCordonedBrokerKeepsItsReplicaButGetsNoOther() {
+        image = Deciders.topic(Deciders.cluster(1, 2, 3), "t", 1, 1);
+        int holder = partition().replicas().get(0);
+        int cordoned = holder % 3 + 1;
+        int free = cordoned % 3 + 1;
+        for (int broker : List.of(holder, cordoned)) {
+            image = image.apply(new BrokerRegistrationChangeRecord()
+                    .brokerId(broker)
+                    .brokerEpoch(image.cluster().broker(broker).epoch())
+                    .cordonedLogDirs(List.of(Deciders.directory(broker))));
+        }
+        assertEquals(
+                ErrorCode.INVALID_REPLICA_ASSIGNMENT.code(),
+                alter("t", 0, List.of(holder, cordoned)).errorCode());
+        assertEquals(0, alter("t", 0, List.of(holder, free)).errorCode());
+        assertEquals(List.of(free), partition().addingReplicas());
     }
 
     @Test

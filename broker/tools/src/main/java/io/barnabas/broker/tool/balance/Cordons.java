@@ -91,21 +91,19 @@ public final class Cordons {
         report.step("Node " + broker + " is cordoned.");
     }
 
-    /** Gives brokers the cordon that they had before their removal. Returns those that run and now have it. */
-    Set<Integer> lift(Collection<Integer> brokers) {
-        Set<Integer> lifted = new TreeSet<>();
+    /** Gives brokers the cordon that they had before their removal. */
+    void lift(Collection<Integer> brokers) {
         for (int broker : brokers) {
             var earlier = claim.note().earlier().get(of(broker));
-            if (isUnfenced(broker) && restore(broker, earlier)) {
-                lifted.add(broker);
-            } else if (earlier.isEmpty()) {
+            boolean isRestored = isUnfenced(broker) && restore(broker, earlier);
+            if (!isRestored && earlier.isEmpty()) {
                 // Any broker deletes the cordon of another, but sets none.
                 claim.change(() -> new ConfigAdmin(client)
                         .alterAtController(
                                 ConfigAdmin.Type.BROKER,
                                 Integer.toString(broker),
                                 Collections.singletonMap(KEY, null)));
-            } else {
+            } else if (!isRestored) {
                 report.notice("Node " + broker + " is down, and stays cordoned. When it is back, \"barnabas cluster"
                         + " balance --cancel\" restores its " + KEY + ".");
                 continue;
@@ -115,7 +113,6 @@ public final class Cordons {
                     + earlier.map(dirs -> " has " + KEY + "=" + dirs + " again.")
                             .orElse(" is no longer cordoned."));
         }
-        return lifted;
     }
 
     /** Returns whether the broker has answered. */

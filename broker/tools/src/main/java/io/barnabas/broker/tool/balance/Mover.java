@@ -239,9 +239,8 @@ public final class Mover {
     }
 
     private static void takeBack(Work work) {
-        // First, because the controller gives no partition on a cordoned broker its old order.
-        var uncordoned = work.cordons().lift(work.claim().note().cordoned());
-        work.moves().cancel(work.claim().note().moves(), uncordoned);
+        work.cordons().lift(work.claim().note().cordoned());
+        work.moves().cancel(work.claim().note().moves());
         var rest = work.moves().own();
         if (!rest.isEmpty()) {
             throw new ApiException(

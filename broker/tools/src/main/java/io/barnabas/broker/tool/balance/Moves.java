@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.Reassignments;
 import io.barnabas.broker.client.Reassignments.Ongoing;
 import io.barnabas.broker.client.balance.Move;
@@ -81,11 +80,9 @@ final class Moves {
 
     /** Finishes the moves of an earlier command. One to a leaving broker is taken back, as that may be dead. */
     void resume() {
-        cancel(
-                own().stream()
-                        .filter(move -> !Collections.disjoint(move.added(), deadEnds.leaving()))
-                        .toList(),
-                Set.of());
+        cancel(own().stream()
+                .filter(move -> !Collections.disjoint(move.added(), deadEnds.leaving()))
+                .toList());
         var rest = withoutDeadEnds(own());
         if (!rest.isEmpty()) {
             report.notice("Continuing " + Report.count(rest.size(), "move") + " of an earlier command.");
@@ -234,12 +231,8 @@ final class Moves {
         }
     }
 
-    /**
-     * Takes moves back, except those that would lose records by that.
-     *
-     * @param uncordoned the brokers whose cordon has just been lifted
-     */
-    void cancel(List<Move> moves, Set<Integer> uncordoned) {
+    /** Takes moves back, except those that would lose records by that. */
+    void cancel(List<Move> moves) {
         if (moves.isEmpty()) {
             return;
         }
@@ -251,40 +244,21 @@ final class Moves {
                     .map(Look::id)
                     .toList());
         });
-        restoreOrder(moves, uncordoned);
+        restoreOrder(moves);
     }
 
     /** A cancelled move leaves the old replicas in another order, and thus with another preferred leader. */
-    private void restoreOrder(List<Move> moves, Set<Integer> uncordoned) {
-        // The controller learns of a lifted cordon with the broker's next heartbeat.
-        var deadline = uncordoned.isEmpty() ? Deadline.now() : Deadline.in(pace.returnMs());
-        while (true) {
-            try {
-                claim.change(() -> reorder(moves));
-                return;
-            } catch (ApiException e) {
-                if (e.error() != ErrorCode.INVALID_REPLICA_ASSIGNMENT) {
-                    throw e;
-                }
-                if (deadline.hasPassed() || waitingCannotHelp(moves, uncordoned)) {
-                    // The controller refuses even a new order if one of the replicas is on a cordoned broker.
-                    report.notice("Some partitions have their old replicas, but may have another preferred leader. "
-                            + e.getMessage());
-                    return;
-                }
+    private void restoreOrder(List<Move> moves) {
+        try {
+            claim.change(() -> reorder(moves));
+        } catch (ApiException e) {
+            if (e.error() != ErrorCode.INVALID_REPLICA_ASSIGNMENT) {
+                throw e;
             }
-            retries.pause(pace.pollMs());
-            claim.keep();
+            // The controller refuses even a new order if the broker of a replica is no longer registered.
+            report.notice("Some partitions have their old replicas, but may have another preferred leader. "
+                    + e.getMessage());
         }
-    }
-
-    /** Whether each partition that is out of order has a replica on a broker whose cordon stays. */
-    private boolean waitingCannotHelp(List<Move> moves, Set<Integer> uncordoned) {
-        var look = retries.get(() -> Look.at(client, moves));
-        return moves.stream().filter(move -> isOutOfOrder(move, look)).allMatch(move -> move.before().stream()
-                .anyMatch(id -> !uncordoned.contains(id)
-                        && look.brokers().containsKey(id)
-                        && look.brokers().get(id).cordoned()));
     }
 
     private static boolean isOutOfOrder(Move move, Look look) {

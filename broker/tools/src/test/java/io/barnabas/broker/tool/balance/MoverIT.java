@@ -334,8 +334,9 @@ class MoverIT {
         fill();
         setByHand(CORDON_OF_1, "*");
         removeSlowly().interrupt().assertEnd(Mover.Outcome.STOPPED, "Still under way");
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "another preferred leader");
-        eventually(Set.of(1, 2), () -> Set.copyOf(partitions(topic).get(0).all()));
+        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "The moves under way are cancelled");
+        assertReplicas(1, 2);
+        assertEquals("*", configs().get(CORDON_OF_1));
     }
 
     @Test
