@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestNodes;
 import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -57,7 +58,8 @@ class AutoBalanceIT {
     private Admin admin;
 
     @Test
-    void aNewBrokerGetsItsShareAndAnAbsentOneIsReplaced(@TempDir Path home) throws Exception {
+    void aNewBrokerGetsItsShareAndAnAbsentOneIsReplaced(@TempDir(factory = RoomyFolder.class) Path home)
+            throws Exception {
         pagePorts = FreePorts.take(4);
         try (var log = CapturedLog.of("io.barnabas.broker.balance");
                 var started = new TestNodes(home, 4)) {

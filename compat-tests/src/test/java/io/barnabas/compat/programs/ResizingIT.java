@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import io.barnabas.compat.faults.Traffic;
 import io.barnabas.compat.releases.Build;
 import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -64,7 +65,7 @@ class ResizingIT {
     private static final ConfigEntry OWN_THROTTLE = new ConfigEntry("leader.replication.throttled.rate", "987654321");
 
     /** Has the logs of the nodes, and the output of each command. */
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    @TempDir(factory = RoomyFolder.class, cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     private final List<Integer> ports = FreePorts.take(5 * PORTS_OF_A_NODE);

@@ -13,6 +13,7 @@ import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
 import io.barnabas.compat.programs.InThisJvm;
+import io.barnabas.storage.testing.RoomyFolder;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -37,7 +38,7 @@ class OldBrokerBalanceIT {
             "auto.balance.disk.percent", "100");
 
     @Test
-    void anOldBrokerGetsItsShareFromANewController(@TempDir Path folder) throws Exception {
+    void anOldBrokerGetsItsShareFromANewController(@TempDir(factory = RoomyFolder.class) Path folder) throws Exception {
         InThisJvm.quiet();
         var roles = List.of(Role.CONTROLLER, Role.BROKER, Role.BROKER);
         var nodes =

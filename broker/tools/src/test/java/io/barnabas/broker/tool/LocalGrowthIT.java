@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 
 import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.storage.testing.FreePorts;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class LocalGrowthIT {
     private static final String ADMIN = " --command-config cluster/admin.properties";
 
-    @TempDir
+    @TempDir(factory = RoomyFolder.class)
     Path dir;
 
     private final String port = " --port " + FreePorts.take(30).get(0);

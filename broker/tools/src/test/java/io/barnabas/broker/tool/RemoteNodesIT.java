@@ -28,6 +28,7 @@ import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,7 +46,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class RemoteNodesIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    @TempDir
+    @TempDir(factory = RoomyFolder.class)
     static Path home;
 
     private static TestCluster cluster;
@@ -223,8 +224,8 @@ class RemoteNodesIT {
         says(0, "cluster remove 4 --yes --json", "{\"event\":\"removed\"");
         says(0, "cluster balance --cancel", "No command is moving replicas.");
 
-        cluster.addBroker(4);
-        assertFalse(run(0, "config show broker 4").contains("cordoned.log.dirs"));
+        var again = cluster.addBroker(4).bootstrapServers();
+        assertFalse(run(0, "config show broker 4 --server " + again).contains("cordoned.log.dirs"));
         run(0, "topic create single --partitions 4 --replicas 1");
         run(0, "topic create double --partitions 4 --replicas 2");
         cluster.stop(4);

@@ -37,6 +37,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeAclsRequest;
 import io.barnabas.protocol.message.DescribeAclsResponse;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -76,7 +77,7 @@ class MoverIT {
     private static final String CORDON = "cordoned.log.dirs";
     private static final Setting CORDON_OF_1 = Setting.ofBroker(1, CORDON);
 
-    @TempDir
+    @TempDir(factory = RoomyFolder.class)
     static Path dir;
 
     private static TestCluster cluster;
@@ -443,6 +444,8 @@ class MoverIT {
         writingUntil(() -> run.output().contains("Made 1 move"));
         run.assertEnd(Mover.Outcome.DONE, "so the moves would not finish at 16.0 KiB/s");
 
+        // So that the producer knows the new leader before the command measures its rate.
+        write(0, 1);
         var refused = move(SLOW, 3);
         writingUntil(() -> refused.output().contains("would not finish"));
         refused.assertEnd(null, "Use --rate");
