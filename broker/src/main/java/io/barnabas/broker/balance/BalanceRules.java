@@ -145,9 +145,9 @@ final class BalanceRules {
 
     private void giveUpIfHopeless(TopicPartition name, PartitionImage partition, List<Step> steps) {
         var move = reassignments.own(name);
-        // A cancellation would take away the leader, and perhaps the only complete copy.
-        boolean mayCancel =
-                now.isUp(partition.leader()) && !partition.addingReplicas().contains(partition.leader());
+        // Otherwise a cancellation would take away all complete copies that are at hand.
+        boolean mayCancel = partition.isr().stream()
+                .anyMatch(id -> now.isUp(id) && !partition.addingReplicas().contains(id));
         // A command waits for the moves that it finds, so an inherited one must be given up without it.
         boolean isOfCommand = move == null && !reassignments.isInherited(name) && isCommandAtWork();
         if (!mayCancel || isOfCommand) {

@@ -42,7 +42,7 @@ final class PlannedMovesDecider {
             }
             var next = move.cancels() ? Reassignment.cancel(partition) : Reassignment.to(partition, move.target());
             boolean isAllowed = move.cancels()
-                    ? mayCancel(partition, next)
+                    ? mayCancel(image.cluster(), partition, next)
                     : mayBegin(image, partition, move.target(), next) && room.addReplicas(next.adding()) == null;
             if (isAllowed) {
                 records.add(elections.reassign(topic, partition, next));
@@ -52,8 +52,9 @@ final class PlannedMovesDecider {
         return Decision.divisible(records, accepted, null);
     }
 
-    private static boolean mayCancel(PartitionImage partition, Reassignment next) {
-        return partition.isReassigning() && next.replicas().contains(partition.leader());
+    private static boolean mayCancel(ClusterImage cluster, PartitionImage partition, Reassignment next) {
+        return partition.isReassigning()
+                && next.replicas().stream().anyMatch(id -> partition.isr().contains(id) && cluster.isActive(id));
     }
 
     /** Only the new brokers are checked, so that a cordoned broker that keeps its replica does not prevent a repair. */

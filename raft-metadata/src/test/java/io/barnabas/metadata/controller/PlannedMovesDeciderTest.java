@@ -55,6 +55,15 @@ class PlannedMovesDeciderTest {
     }
 
     @Test
+    void aMoveIsCancelledUnderANewLeaderIfAnOldReplicaIsInSync() {
+        assertTrue(accepts(plan(3, 4)));
+        change(new PartitionChangeRecord().isr(List.of(2, 3)).leader(3));
+        assertTrue(accepts(plan()));
+        assertEquals(List.of(1, 2), partition().replicas());
+        assertEquals(2, partition().leader());
+    }
+
+    @Test
     void aPartitionThatHasChangedSinceThePlanStays() {
         var move = plan(1, 3);
         change(new PartitionChangeRecord().isr(List.of(1)));
