@@ -199,16 +199,11 @@ public final class Partition {
         if (!leader.local()) {
             return rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
-        if (allInsync && isrSize(leader) < minInsyncReplicas) {
-            return rejected(ErrorCode.NOT_ENOUGH_REPLICAS);
-        }
-        var reserve = log.directory().reserve();
-        if (origin == AppendOrigin.CLIENT ? reserve.refusesClients() : reserve.refusesAll()) {
-            return new AppendResult.Rejected(
-                    ErrorCode.KAFKA_STORAGE_ERROR,
-                    DISK_FULL,
-                    List.of(),
-                    log.view().logStartOffset());
+        var refusal = refusalOfNewRecords(leader, origin, allInsync);
+        // A refusal would reach the producer after the responses to its later batches, which may still succeed. By its
+        // next retry, the log would have forgotten the batch (decision 12 of storage).
+        if (refusal != null && !(origin == AppendOrigin.CLIENT && log.isDuplicate(batches))) {
+            return refusal;
         }
         int sizeBytes = batches.remaining();
         AppendResult result;
@@ -224,6 +219,22 @@ public final class Partition {
             await(duplicate.lastOffset(), allInsync, done);
         }
         return result;
+    }
+
+    /** Returns null if this leader takes new records. */
+    private AppendResult refusalOfNewRecords(Leadership leader, AppendOrigin origin, boolean allInsync) {
+        if (allInsync && isrSize(leader) < minInsyncReplicas) {
+            return rejected(ErrorCode.NOT_ENOUGH_REPLICAS);
+        }
+        var reserve = log.directory().reserve();
+        if (origin == AppendOrigin.CLIENT ? reserve.refusesClients() : reserve.refusesAll()) {
+            return new AppendResult.Rejected(
+                    ErrorCode.KAFKA_STORAGE_ERROR,
+                    DISK_FULL,
+                    List.of(),
+                    log.view().logStartOffset());
+        }
+        return null;
     }
 
     /** The number of in-sync replicas. {@link #followers} knows a change before it arrives with the metadata. */

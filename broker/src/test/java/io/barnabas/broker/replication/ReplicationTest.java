@@ -87,6 +87,28 @@ class ReplicationTest {
         }
     }
 
+    /** The producer would get a refusal only after the responses to its later batches, and by then have sent more. */
+    @Test
+    void aBatchThatIsSentAgainIsNotRefusedForTooFewReplicas() throws Exception {
+        try (var cluster = new ReplicatedPartition(directory, 2, 2)) {
+            cluster.pass(SOON_MS);
+            cluster.node(2).reachable = false;
+            produceIdempotently(cluster);
+            cluster.pass(2 * ReplicatedPartition.MAX_LAG_MS);
+            assertEquals(List.of(1), cluster.state.isr());
+
+            var again = produceIdempotently(cluster);
+            cluster.pass(SOON_MS);
+            assertFalse(again.isDone());
+
+            cluster.node(2).reachable = true;
+            cluster.tell(cluster.node(2));
+            cluster.pass(3_000);
+            assertEquals(ErrorCode.NONE, again.getNow(null));
+            assertEquals(1, highWatermark(cluster.node(1)));
+        }
+    }
+
     private static CompletableFuture<ErrorCode> produceIdempotently(ReplicatedPartition cluster) {
         var outcome = new CompletableFuture<ErrorCode>();
         var leader = cluster.node(1).partition();

@@ -13,6 +13,7 @@ import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.epoch.EpochEndOffset;
 import io.barnabas.storage.epoch.LeaderEpochs;
@@ -204,6 +205,17 @@ public final class PartitionLog {
             long nowMs)
             throws StorageException {
         return staged.stage(batches, leaderEpoch, origin, verificationGuard, transactionVersion, nowMs);
+    }
+
+    /** Whether the log already has this batch of a client, so that staging it writes nothing. Only the log's owner may call this. */
+    public boolean isDuplicate(ByteBuffer offered) {
+        int at = offered.position();
+        if (offered.remaining() < RecordBatch.HEADER_SIZE_BYTES
+                || RecordBatch.statedSizeBytes(offered, at) != offered.remaining()) {
+            return false;
+        }
+        var batch = new RecordBatch().wrap(offered, at);
+        return batch.magic() == RecordBatch.MAGIC && state.producers.isDuplicate(batch);
     }
 
     /** {@link ProducerLedger#startVerification}. Only the log's owner may call this. */

@@ -93,6 +93,12 @@ public final class ProducerLedger {
         return duplicate != null ? duplicate : check(batch, state, verificationGuard, (short) -1, Source.CLIENT);
     }
 
+    /** Whether {@link #checkClient} would find this batch to be a duplicate. */
+    public boolean isDuplicate(RecordBatch batch) {
+        var state = batch.hasProducerId() ? producers.get(batch.producerId()) : null;
+        return state != null && state.duplicateOf(batch) != null;
+    }
+
     /**
      * Checks a batch or marker that a coordinator on this broker writes.
      *
