@@ -218,8 +218,9 @@ final class Residents implements AutoCloseable {
 
     /** Checks that old records are gone and young ones are not, and returns the number of deleted records. */
     long checkRetention() throws Exception {
-        var starts = offsets(OffsetSpec.earliest());
+        // In this order, because retention may delete a segment between the two.
         var young = offsets(OffsetSpec.forTimestamp(System.currentTimeMillis() - OLDEST.toMillis()));
+        var starts = offsets(OffsetSpec.earliest());
         var ends = offsets(OffsetSpec.latest());
         // Half of what the producer writes within the retention time, because a busy machine slows it down.
         long fewest = RETENTION.dividedBy(PAUSE) / PARTITIONS / 2;
