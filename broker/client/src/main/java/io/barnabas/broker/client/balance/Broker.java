@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.balance;
 
 import java.util.BitSet;
+import java.util.List;
 
 /** A broker while a plan is made, with the bytes that it would hold. */
 final class Broker {
@@ -10,6 +11,9 @@ final class Broker {
     final int rack;
     /** The indexes of the brokers of its rack, with its own. */
     final BitSet rackMates;
+
+    /** The same for each rack of the cluster. */
+    final List<BitSet> racks;
     /** Whether it takes replicas. Only open brokers are evened out. */
     final boolean open;
 
@@ -20,10 +24,11 @@ final class Broker {
     private long room;
     private long bytes;
 
-    Broker(int index, int rack, BitSet rackMates, BrokerState state, boolean registered, DiskLimits limits) {
+    Broker(int index, int rack, List<BitSet> racks, BrokerState state, boolean registered, DiskLimits limits) {
         this.index = index;
         this.rack = rack;
-        this.rackMates = rackMates;
+        this.rackMates = racks.get(rack);
+        this.racks = racks;
         this.open = state.takesReplicas();
         this.state = state;
         this.registered = registered;

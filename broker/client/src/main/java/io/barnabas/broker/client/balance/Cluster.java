@@ -1,6 +1,7 @@
 package io.barnabas.broker.client.balance;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -20,13 +21,19 @@ final class Cluster {
 
     Cluster(Layout layout, DiskLimits limits) {
         Map<Integer, Broker> brokersById = addBrokers(layout, limits);
-        Map<String, Integer> topics = new HashMap<>();
+        int topics = 0;
+        String topic = null;
         for (PartitionState state : layout.partitions()) {
-            topics.putIfAbsent(state.topic(), topics.size());
-            List<Broker> own = state.replicas().stream().map(brokersById::get).toList();
-            partitions.add(new Partition(state, topics.get(state.topic()), own));
+            // A layout is sorted by topic.
+            if (!state.topic().equals(topic)) {
+                topic = state.topic();
+                topics++;
+            }
+            Broker[] own = new Broker[state.replicas().size()];
+            Arrays.setAll(own, i -> brokersById.get(state.replicas().get(i)));
+            partitions.add(new Partition(state, topics - 1, own));
         }
-        replicas = new Tally(brokers, topics.size());
+        replicas = new Tally(brokers, topics);
         partitions.forEach(partition -> partition.replicas().forEach(replicas::add));
         before = loads();
     }
@@ -43,14 +50,16 @@ final class Cluster {
             }
         }
         Map<String, Integer> racks = new HashMap<>();
-        Map<String, BitSet> rackMates = new HashMap<>();
+        List<BitSet> rackMates = new ArrayList<>();
         Map<Integer, Broker> brokersById = new HashMap<>();
         for (BrokerState state : all.values()) {
-            racks.putIfAbsent(state.rack(), racks.size());
-            BitSet mates = rackMates.computeIfAbsent(state.rack(), unused -> new BitSet());
-            mates.set(brokers.size());
-            Broker broker = new Broker(
-                    brokers.size(), racks.get(state.rack()), mates, state, registered.containsKey(state.id()), limits);
+            if (racks.putIfAbsent(state.rack(), racks.size()) == null) {
+                rackMates.add(new BitSet());
+            }
+            int rack = racks.get(state.rack());
+            rackMates.get(rack).set(brokers.size());
+            Broker broker =
+                    new Broker(brokers.size(), rack, rackMates, state, registered.containsKey(state.id()), limits);
             brokers.add(broker);
             brokersById.put(state.id(), broker);
         }
@@ -82,13 +91,9 @@ final class Cluster {
     }
 
     Plan plan() {
-        return new Plan(
-                partitions.stream()
-                        .flatMap(partition -> partition.move().stream())
-                        .toList(),
-                obstacles,
-                before,
-                loads());
+        List<Move> moves = new ArrayList<>();
+        partitions.forEach(partition -> partition.move().ifPresent(moves::add));
+        return new Plan(moves, obstacles, before, loads());
     }
 
     private List<Plan.Load> loads() {

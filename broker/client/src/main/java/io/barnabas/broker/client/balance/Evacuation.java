@@ -11,6 +11,9 @@ final class Evacuation {
 
     /** Places the largest partitions first, while the disks have the most room. */
     static void run(Cluster cluster) {
+        if (cluster.brokers.stream().noneMatch(broker -> broker.state.leaving())) {
+            return;
+        }
         cluster.partitions.stream()
                 .filter(partition -> partition.replicas().stream()
                         .anyMatch(replica -> replica.broker().state.leaving()))

@@ -51,7 +51,7 @@ final class FewerMoves {
 
     private static final class Vertex {
         final Broker broker;
-        final Tally.Bucket bucket;
+        final Bucket bucket;
         long distance;
         Vertex parent;
         /** The step on the edge from the parent, if there is one. */
@@ -59,7 +59,7 @@ final class FewerMoves {
 
         boolean queued;
 
-        Vertex(Broker broker, Tally.Bucket bucket) {
+        Vertex(Broker broker, Bucket bucket) {
             this.broker = broker;
             this.bucket = bucket;
         }
@@ -121,10 +121,10 @@ final class FewerMoves {
 
     private void lookFromBroker(Vertex from) {
         relax(from, root, BROKER_WEIGHT * oneMore(tally.total(from.broker)), null);
-        List<Tally.Bucket> own = tally.buckets(from.broker);
+        List<Bucket> own = tally.buckets(from.broker);
         // By index, because a cycle that is found on the way may add a bucket.
         for (int i = 0; i < own.size(); i++) {
-            int count = own.get(i).movables().size();
+            int count = own.get(i).size();
             if (count > 0) {
                 relax(from, vertex(own.get(i)), GROUP_WEIGHT * oneLess(count), null);
             }
@@ -132,11 +132,7 @@ final class FewerMoves {
     }
 
     private void lookFromBucket(Vertex from) {
-        relax(
-                from,
-                brokers[from.broker.index],
-                GROUP_WEIGHT * oneMore(from.bucket.movables().size()),
-                null);
+        relax(from, brokers[from.broker.index], GROUP_WEIGHT * oneMore(from.bucket.size()), null);
         // Most edges cannot shorten a path whatever movable takes them, and most movables add a move wherever they go.
         budget.spend(tally.brokers());
         for (Broker broker : tally.open) {
@@ -146,7 +142,7 @@ final class FewerMoves {
             forFree.set(broker.index, below[broker.index] >= 0);
             forAnyPrice.set(broker.index, below[broker.index] > 1);
         }
-        for (Movable movable : from.bucket.movables()) {
+        for (Movable movable : from.bucket) {
             offer(movable, movable.mayGoForFree() ? forFree : forAnyPrice);
         }
         for (Broker broker : tally.open) {
@@ -176,8 +172,8 @@ final class FewerMoves {
 
     /** An empty bucket leads only to its broker, so it needs no vertex. */
     private Vertex target(Vertex from, Broker broker) {
-        Tally.Bucket bucket = tally.bucket(from.bucket.group(), broker);
-        return bucket == null || bucket.movables().isEmpty() ? brokers[broker.index] : vertex(bucket);
+        Bucket bucket = tally.bucket(from.bucket.group, broker);
+        return bucket == null || bucket.isEmpty() ? brokers[broker.index] : vertex(bucket);
     }
 
     private static long costOfArrival(Vertex target) {
@@ -218,13 +214,13 @@ final class FewerMoves {
         return chain;
     }
 
-    private Vertex vertex(Tally.Bucket bucket) {
-        int index = bucket.number();
+    private Vertex vertex(Bucket bucket) {
+        int index = bucket.number;
         while (buckets.size() <= index) {
             buckets.add(null);
         }
         if (buckets.get(index) == null) {
-            buckets.set(index, new Vertex(bucket.broker(), bucket));
+            buckets.set(index, new Vertex(bucket.broker, bucket));
         }
         return buckets.get(index);
     }

@@ -96,8 +96,8 @@ final class Leaders {
     /** Returns the replicas in that role that may go. */
     private static List<Replica> offers(Tally tally, Broker from, Broker to, boolean leading) {
         List<Replica> offers = new ArrayList<>();
-        for (Tally.Bucket bucket : tally.buckets(from)) {
-            for (Movable movable : bucket.movables()) {
+        for (Bucket bucket : tally.buckets(from)) {
+            for (Movable movable : bucket) {
                 if (movable instanceof Replica replica && replica.leads() == leading && replica.canGo(to)) {
                     offers.add(replica);
                 }

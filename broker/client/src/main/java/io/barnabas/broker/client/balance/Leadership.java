@@ -1,32 +1,46 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.Arrays;
 import java.util.BitSet;
 
-/** The first place among the replicas of a {@link Partition}. It goes from one of them to another without a copy. */
+/**
+ * The first place among the replicas of a {@link Partition}. It goes from one of them to another without a copy.
+ *
+ * <p>It notes what searches ask, to spare them cache misses. So it is valid only until a replica moves.
+ */
 final class Leadership extends Movable {
     private final Partition partition;
+    private final Broker[] brokers;
+    private final Broker oldLeader;
+    private final boolean isLoose;
+    private Broker leader;
 
     Leadership(Partition partition) {
         super(0);
         this.partition = partition;
+        brokers = new Broker[partition.factor()];
+        Arrays.setAll(brokers, partition::broker);
+        oldLeader = partition.oldLeader();
+        isLoose = partition.isBalanced() || !partition.isOn(oldLeader);
+        leader = partition.leader();
     }
 
     @Override
     Broker broker() {
-        return partition.leader();
+        return leader;
     }
 
     @Override
     boolean canGo(Broker to) {
-        return partition.isOn(to) && to != broker() && to.open && isLoose();
+        return isLoose && to != leader && to.open && Arrays.asList(brokers).contains(to);
     }
 
     @Override
     void narrow(BitSet candidates, BitSet result) {
         result.clear();
-        for (int i = 0; i < partition.factor(); i++) {
-            if (candidates.get(partition.broker(i).index)) {
-                result.set(partition.broker(i).index);
+        for (Broker broker : brokers) {
+            if (candidates.get(broker.index)) {
+                result.set(broker.index);
             }
         }
     }
@@ -36,23 +50,20 @@ final class Leadership extends Movable {
         return 0;
     }
 
-    private boolean isLoose() {
-        return partition.isBalanced() || !partition.isOn(partition.oldLeader());
-    }
-
     @Override
     void go(Broker to) {
+        leader = to;
         partition.leadFrom(to);
     }
 
     @Override
     int price(Broker at) {
-        return at == partition.oldLeader() ? 0 : 1;
+        return at == oldLeader ? 0 : 1;
     }
 
     @Override
     boolean mayGoForFree() {
-        return broker() != partition.oldLeader();
+        return broker() != oldLeader;
     }
 
     @Override

@@ -8,7 +8,7 @@ abstract class Movable {
     final int group;
 
     /** Where a {@link Tally} has it. */
-    Tally.Bucket bucket;
+    Bucket bucket;
 
     int positionInBucket;
 

@@ -1,5 +1,6 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -32,18 +33,27 @@ final class Partition {
     /** All that steps change, so that a search can go back. */
     record Saved(List<Broker> brokers, Broker leader, String reason) {}
 
-    Partition(PartitionState state, int topic, List<Broker> brokers) {
+    /** It uses no streams, whose garbage would lie between the partitions and spread them over far more memory. */
+    Partition(PartitionState state, int topic, Broker[] old) {
         this.state = state;
         this.topic = topic;
         size = Math.max(0, state.bytes());
-        old = brokers.toArray(new Broker[0]);
-        replicas =
-                brokers.stream().map(broker -> new Replica(this, broker, false)).toArray(Replica[]::new);
-        updateFilters();
-        oldBrokerBits = brokerBits;
-        sources = (int) brokers.stream().filter(this::isSource).count();
+        this.old = old;
         leader = old[0];
-        brokers.forEach(broker -> count(broker, 1));
+        replicas = new Replica[old.length];
+        long bits = 0;
+        for (int i = 0; i < old.length; i++) {
+            replicas[i] = new Replica(this, old[i], false);
+            bits |= bit(old[i].index);
+        }
+        oldBrokerBits = bits;
+        int inSync = 0;
+        for (Broker broker : old) {
+            inSync += isSource(broker) ? 1 : 0;
+            count(broker, 1);
+        }
+        sources = inSync;
+        updateFilters();
     }
 
     String name() {
@@ -81,9 +91,11 @@ final class Partition {
     }
 
     long unregistered() {
-        return Stream.of(replicas)
-                .filter(replica -> !replica.broker().registered)
-                .count();
+        long count = 0;
+        for (Replica replica : replicas) {
+            count += replica.broker().registered ? 0 : 1;
+        }
+        return count;
     }
 
     /** Tells whether the controller would accept a reassignment, and could finish it. */
@@ -150,6 +162,7 @@ final class Partition {
 
     void takePartInBalance() {
         balanced = canChange();
+        updateLoose();
     }
 
     void leadFrom(Broker broker) {
@@ -159,10 +172,11 @@ final class Partition {
     /** Keeps the replica on that broker where it is. */
     void pinTo(Broker broker) {
         pin = broker;
+        updateLoose();
     }
 
     void unpin() {
-        pin = null;
+        pinTo(null);
     }
 
     boolean isPinned() {
@@ -234,11 +248,19 @@ final class Partition {
             rackBits |= bit(replica.broker().rack);
         }
         for (Replica replica : replicas) {
-            replica.updateClosedRacks();
+            replica.updateFilters(oldBrokerBits | brokerBits);
+        }
+        updateLoose();
+    }
+
+    private void updateLoose() {
+        for (Replica replica : replicas) {
+            replica.updateLoose();
         }
     }
 
-    private static long bit(int index) {
+    /** Returns the bit of a broker or rack in a filter. */
+    static long bit(int index) {
         return 1L << (index % Long.SIZE);
     }
 
@@ -247,13 +269,18 @@ final class Partition {
         if (copies == 0 && leader == old[0] && replicas.length == old.length) {
             return Optional.empty();
         }
-        List<Integer> after = Stream.of(
-                        Stream.of(leader), Stream.of(old), Stream.of(replicas).map(Replica::broker))
-                .flatMap(brokers -> brokers)
-                .filter(this::isOn)
-                .distinct()
-                .map(Broker::id)
-                .toList();
+        List<Integer> after = new ArrayList<>(replicas.length);
+        after.add(leader.id());
+        for (Broker broker : old) {
+            if (broker != leader && isOn(broker)) {
+                after.add(broker.id());
+            }
+        }
+        for (Replica replica : replicas) {
+            if (replica.broker() != leader && !wasOn(replica.broker())) {
+                after.add(replica.broker().id());
+            }
+        }
         because(copies > 0 ? "Evens out the replicas." : Leaders.REASON);
         return Optional.of(new Move(state.topic(), state.index(), state.replicas(), after, copies * size, reason));
     }

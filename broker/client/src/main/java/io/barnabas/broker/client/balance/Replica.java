@@ -2,18 +2,29 @@ package io.barnabas.broker.client.balance;
 
 import java.util.BitSet;
 
-/** One replica of a {@link Partition}, with the rules for where it may go. */
+/**
+ * One replica of a {@link Partition}, with the rules for where it may go.
+ *
+ * <p>Searches ask replicas in no order, so in a large cluster each object that they read is a cache miss. A replica
+ * therefore keeps what it takes to answer for most brokers, and its partition keeps that up to date.
+ */
 final class Replica extends Movable {
     final Partition partition;
+    private final long size;
     private Broker broker;
     /** Whether its broker has no replica of the partition yet. */
     private boolean isCopy;
 
+    private boolean isLoose;
     private long closedRacks;
+
+    /** A filter for the old and the planned brokers of the partition. */
+    private long involvedBrokers;
 
     Replica(Partition partition, Broker broker, boolean isCopy) {
         super(partition.topic);
         this.partition = partition;
+        this.size = partition.size;
         this.broker = broker;
         this.isCopy = isCopy;
     }
@@ -29,14 +40,28 @@ final class Replica extends Movable {
 
     @Override
     boolean canGo(Broker to) {
-        return isLoose() && keepsRacksApart(to) && partition.fitsOn(to);
+        if (!isLoose || !keepsRacksApart(to)) {
+            return false;
+        }
+        return mayBeInvolved(to) ? partition.fitsOn(to) : to.open && to.hasRoomFor(size);
+    }
+
+    private boolean mayBeInvolved(Broker other) {
+        return (involvedBrokers & Partition.bit(other.index)) != 0;
     }
 
     @Override
     void narrow(BitSet candidates, BitSet result) {
         result.clear();
-        if (isLoose()) {
-            result.or(candidates);
+        if (!isLoose) {
+            return;
+        }
+        result.or(candidates);
+        for (long racks = closedRacks; racks != 0; racks &= racks - 1) {
+            result.andNot(broker.racks.get(Long.numberOfTrailingZeros(racks)));
+        }
+        // Only the first 64 racks have a bit.
+        if (broker.racks.size() > Long.SIZE) {
             for (int i = 0; i < partition.factor(); i++) {
                 if (!keepsRacksApart(partition.broker(i))) {
                     result.andNot(partition.broker(i).rackMates);
@@ -51,11 +76,12 @@ final class Replica extends Movable {
     }
 
     /** Must be called when a replica of the partition has come, gone or moved. */
-    void updateClosedRacks() {
+    void updateFilters(long oldAndPlannedBrokers) {
+        involvedBrokers = oldAndPlannedBrokers;
         closedRacks = 0;
         for (int i = 0; i < partition.factor(); i++) {
             Broker other = partition.broker(i);
-            if (other.rack < Long.SIZE && !keepsRacksApart(other)) {
+            if (other.rack < Long.SIZE && wouldCrowdRackOf(other)) {
                 closedRacks |= 1L << other.rack;
             }
         }
@@ -67,17 +93,26 @@ final class Replica extends Movable {
 
     /** Tells whether it may move just to even things out. A copy that is only planned can always go elsewhere. */
     boolean isLoose() {
-        return broker.open
+        return isLoose;
+    }
+
+    /** Must be called when the replica has moved, and when its partition is pinned, unpinned or balanced. */
+    void updateLoose() {
+        isLoose = broker.open
                 && !partition.isPinnedTo(broker)
                 && ((partition.isBalanced() && !partition.dependsOn(broker)) || isCopy);
     }
 
     boolean keepsRacksApart(Broker to) {
+        return to.rack < Long.SIZE ? (closedRacks & (1L << to.rack)) == 0 : !wouldCrowdRackOf(to);
+    }
+
+    private boolean wouldCrowdRackOf(Broker to) {
         if (to.rack == broker.rack) {
-            return true;
+            return false;
         }
         int there = partition.replicasInRackOf(to);
-        return there == 0 || there < partition.replicasInRackOf(broker);
+        return there > 0 && there >= partition.replicasInRackOf(broker);
     }
 
     @Override
@@ -90,7 +125,7 @@ final class Replica extends Movable {
 
     @Override
     int price(Broker at) {
-        boolean copy = at == broker ? isCopy : !partition.wasOn(at);
+        boolean copy = at == broker ? isCopy : !mayBeInvolved(at) || !partition.wasOn(at);
         return copy ? 1 : 0;
     }
 
@@ -101,6 +136,6 @@ final class Replica extends Movable {
 
     @Override
     long size() {
-        return partition.size;
+        return size;
     }
 }

@@ -24,15 +24,20 @@ final class Routes {
     private final Movable[] arriving;
 
     private final Set<Movable> barred = new HashSet<>();
-    /** By group and broker: where its movables may be able to go, as far as earlier visits have shown. */
-    private final BitSet[][] mayReach;
+    /**
+     * By group: for each broker, {@link #words} with a bit for each broker where its movables cannot go, as far as
+     * earlier visits have shown. A group has one array, because a visit reads nearly all of it.
+     */
+    private final long[][] outOfReach;
 
+    private final int words;
     private int group;
 
     Routes(Tally tally, Budget budget) {
         this.tally = tally;
         this.budget = budget;
-        mayReach = new BitSet[tally.groups()][];
+        outOfReach = new long[tally.groups()][];
+        words = Math.floorDiv(tally.brokers() - 1, Long.SIZE) + 1;
         arriving = new Movable[tally.brokers()];
     }
 
@@ -44,7 +49,7 @@ final class Routes {
 
     /** Must be called when movables of a group that has been visited have moved. */
     void forget(int changedGroup) {
-        mayReach[changedGroup] = null;
+        outOfReach[changedGroup] = null;
     }
 
     boolean hasReached(Broker broker) {
@@ -68,23 +73,29 @@ final class Routes {
             visitor.accept(broker);
             return false;
         };
-        if (mayReach[group] == null) {
-            mayReach[group] = new BitSet[tally.brokers()];
+        if (outOfReach[group] == null) {
+            outOfReach[group] = new long[tally.brokers() * words];
         }
-        BitSet[] known = mayReach[group];
+        long[] wanted = unreached.toLongArray();
         for (int i = 0; i < reached.size() && !unreached.isEmpty(); i++) {
             Broker from = reached.get(i);
-            if (tally.count(group, from) == 0) {
-                continue;
-            }
-            if (known[from.index] == null) {
-                known[from.index] = (BitSet) tally.openIndexes().clone();
-            }
-            if (known[from.index].intersects(unreached)) {
+            if (mayReachAny(from, wanted) && tally.count(group, from) > 0) {
                 leave(from, ANY_PRICE, none);
-                known[from.index].andNot(unreached);
+                wanted = unreached.toLongArray();
+                for (int word = 0; word < wanted.length; word++) {
+                    outOfReach[group][from.index * words + word] |= wanted[word];
+                }
             }
         }
+    }
+
+    private boolean mayReachAny(Broker from, long[] wanted) {
+        for (int word = 0; word < wanted.length; word++) {
+            if ((wanted[word] & ~outOfReach[group][from.index * words + word]) != 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns one of the nearest brokers that the goal accepts, or null. */

@@ -1,10 +1,10 @@
 package io.barnabas.broker.client.balance;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.ToIntFunction;
 
 /** Knows which movables each broker has, in all and of each group, and how uneven that is. */
 final class Tally {
@@ -12,7 +12,7 @@ final class Tally {
     final List<Broker> open;
 
     private final List<Broker> brokers;
-    private final Bucket[][] bucketsByGroup;
+    private final Buckets bucketsByGroup;
     private final List<List<Bucket>> bucketsByBroker = new ArrayList<>();
     private final List<Bucket> buckets = new ArrayList<>();
     /** The number of movables in each bucket, by broker and group. Searches read this copy, because it is faster. */
@@ -21,12 +21,15 @@ final class Tally {
     private final BitSet openIndexes = new BitSet();
     private final long[][] brokersByRack;
     private final int[] totals;
+
+    /** By group: the sum of its counts on open brokers, and that of their squares. They tell how uneven it is. */
+    private final int[] openSums;
+
+    private final long[] openSquares;
+
     private long brokerSquares;
     private long bucketSquares;
     private long moves;
-
-    /** The movables of one group on one broker. Buckets are numbered from 0. */
-    record Bucket(int number, int group, Broker broker, List<Movable> movables) {}
 
     /** What the planner makes small, the most important first. A sum of squares is least when its terms are even. */
     record Cost(long brokerSquares, long bucketSquares, long moves) {
@@ -50,7 +53,9 @@ final class Tally {
     Tally(List<Broker> brokers, int groups) {
         this.brokers = brokers;
         open = brokers.stream().filter(broker -> broker.open).toList();
-        bucketsByGroup = new Bucket[groups][brokers.size()];
+        bucketsByGroup = new Buckets(groups);
+        openSums = new int[groups];
+        openSquares = new long[groups];
         counts = new int[brokers.size()][groups];
         open.forEach(broker -> openIndexes.set(broker.index));
         totals = new int[brokers.size()];
@@ -62,7 +67,7 @@ final class Tally {
     }
 
     int groups() {
-        return bucketsByGroup.length;
+        return openSums.length;
     }
 
     int brokers() {
@@ -97,7 +102,7 @@ final class Tally {
 
     /** Returns null if the broker has never had a movable of the group. */
     Bucket bucket(int group, Broker broker) {
-        return bucketsByGroup[group][broker.index];
+        return bucketsByGroup.find(group, broker);
     }
 
     List<Bucket> buckets(Broker broker) {
@@ -106,46 +111,52 @@ final class Tally {
 
     /** Returns a copy with the movables of all brokers. */
     List<Movable> movables() {
-        List<Movable> movables = new ArrayList<>();
-        buckets.forEach(bucket -> movables.addAll(bucket.movables));
-        return movables;
+        return movablesIn(buckets, Arrays.stream(totals).sum());
     }
 
     /** Returns a copy, which moves do not change. */
     List<Movable> movables(Broker broker) {
-        List<Movable> movables = new ArrayList<>(total(broker));
-        buckets(broker).forEach(bucket -> movables.addAll(bucket.movables));
+        return movablesIn(buckets(broker), total(broker));
+    }
+
+    private static List<Movable> movablesIn(List<Bucket> buckets, int count) {
+        List<Movable> movables = new ArrayList<>(count);
+        for (Bucket bucket : buckets) {
+            // Not addAll, which would make a copy of each bucket.
+            for (int i = 0; i < bucket.size(); i++) {
+                movables.add(bucket.get(i));
+            }
+        }
         return movables;
     }
 
     /** Returns the list itself, which moves change. */
     List<Movable> movables(int group, Broker broker) {
         Bucket bucket = bucket(group, broker);
-        return bucket == null ? List.of() : bucket.movables;
+        return bucket == null ? List.of() : bucket;
     }
 
     boolean isUneven(int group) {
-        return excessSquares(broker -> count(group, broker)) > 0;
+        return excessSquares(openSums[group], openSquares[group]) > 0;
     }
 
     /** Returns the cost without moves if the totals, and the counts of each group, were within one. None is lower. */
     Cost idealCost() {
         long excess = 0;
         for (int group = 0; group < groups(); group++) {
-            int each = group;
-            excess += excessSquares(broker -> count(each, broker));
+            excess += excessSquares(openSums[group], openSquares[group]);
         }
-        return new Cost(brokerSquares - excessSquares(this::total), bucketSquares - excess, 0);
-    }
-
-    private long excessSquares(ToIntFunction<Broker> countOf) {
         long sum = 0;
         long squares = 0;
         for (Broker broker : open) {
-            long count = countOf.applyAsInt(broker);
-            sum += count;
-            squares += count * count;
+            sum += total(broker);
+            squares += (long) total(broker) * total(broker);
         }
+        return new Cost(brokerSquares - excessSquares(sum, squares), bucketSquares - excess, 0);
+    }
+
+    /** Returns how much lower the squares would be if the open brokers shared the sum evenly. */
+    private long excessSquares(long sum, long squares) {
         if (sum == 0) {
             return 0;
         }
@@ -155,7 +166,7 @@ final class Tally {
 
     /** Tells whether the step leaves the group of the movable at least as even as it is. */
     boolean canSpare(Movable movable, Broker to) {
-        return movable.bucket.movables.size() > count(movable.group, to);
+        return movable.bucket.size() > count(movable.group, to);
     }
 
     Cost cost() {
@@ -172,28 +183,33 @@ final class Tally {
         Broker broker = movable.broker();
         Bucket bucket = bucket(movable.group, broker);
         if (bucket == null) {
-            bucket = new Bucket(buckets.size(), movable.group, broker, new ArrayList<>(2));
-            bucketsByGroup[movable.group][broker.index] = bucket;
+            bucket = new Bucket(buckets.size(), movable.group, broker);
+            bucketsByGroup.add(bucket);
             buckets(broker).add(bucket);
             buckets.add(bucket);
         }
-        brokerSquares += 2L * totals[broker.index]++ + 1;
-        bucketSquares += 2L * counts[broker.index][movable.group]++ + 1;
+        recount(movable.group, broker, 1);
         moves += movable.price(broker);
-        movable.bucket = bucket;
-        movable.positionInBucket = bucket.movables.size();
-        bucket.movables.add(movable);
+        bucket.put(movable);
     }
 
     void remove(Movable movable) {
         Bucket bucket = movable.bucket;
-        Movable last = bucket.movables.remove(bucket.movables.size() - 1);
-        if (last != movable) {
-            last.positionInBucket = movable.positionInBucket;
-            bucket.movables.set(last.positionInBucket, last);
-        }
-        brokerSquares -= 2L * --totals[bucket.broker.index] + 1;
-        bucketSquares -= 2L * --counts[bucket.broker.index][movable.group] + 1;
+        bucket.take(movable);
+        recount(movable.group, bucket.broker, -1);
         moves -= movable.price(bucket.broker);
+    }
+
+    /** Adds 1 or -1 to a count, and to all sums that it is part of. */
+    private void recount(int group, Broker broker, int sign) {
+        long addedSquares = 2L * sign * count(group, broker) + 1;
+        bucketSquares += addedSquares;
+        brokerSquares += 2L * sign * total(broker) + 1;
+        counts[broker.index][group] += sign;
+        totals[broker.index] += sign;
+        if (broker.open) {
+            openSums[group] += sign;
+            openSquares[group] += addedSquares;
+        }
     }
 }
