@@ -239,5 +239,6 @@ class RemoteNodesIT {
         says(0, "cluster upgrade", "raise metadata.version from 4.3-IV0 to 4.4");
         says(0, "cluster upgrade --yes", "of this version now.");
         await().atMost(PATIENCE).untilAsserted(() -> says(0, "cluster upgrade", "of this version."));
+        assertFalse(run(0, "cluster upgrade").contains("earlier release"));
     }
 }

@@ -180,8 +180,13 @@ record ClusterState(
                         + ", in sync are " + partition.isr());
     }
 
-    /** The report for the operator: a line for each node, what is wrong, and what can be restarted. */
-    List<String> lines() {
+    /**
+     * The report for the operator: a line for each node, what is wrong, and what can be restarted.
+     *
+     * @param dataOption how a suggested command finds the folder of a local cluster; absent for any other cluster
+     */
+    List<String> lines(Optional<String> dataOption) {
+        var where = dataOption.orElseGet(this::bootstrapServer);
         var table = new Table("node", "address", "state", "leads", "inSync", "lag", "runsFor");
         nodes.forEach(node -> addRow(node, table));
         var lines = new ArrayList<>(table.lines());
@@ -198,8 +203,10 @@ record ClusterState(
         nodes.stream()
                 .filter(Node::cordoned)
                 .forEach(node -> lines.add("Node " + node.id() + " is cordoned (cordoned.log.dirs), so it gets no new"
-                        + " replicas. If \"barnabas cluster remove\" did that, repeat it, or give up with \"barnabas"
-                        + " cluster balance --cancel\"."));
+                        + " replicas. Lift a cordon of your own with \"barnabas config unset broker " + node.id()
+                        + " cordoned.log.dirs" + bootstrapServer() + "\", or in the node's file if it is set there."
+                        + " If \"barnabas cluster remove\" has cordoned it, repeat it, or give up with \"barnabas"
+                        + " cluster balance --cancel" + where + "\"."));
         if (controllerId < 0) {
             lines.add("No controller is active: more than half of the controllers "
                     + (voters.isEmpty() ? "" : voters + " ") + "must run.");
@@ -218,7 +225,7 @@ record ClusterState(
         if (broken.size() > MOST_SHOWN) {
             lines.add("... and " + (broken.size() - MOST_SHOWN) + " more partitions");
         }
-        lines.addAll(advice());
+        lines.addAll(advice(where));
         return lines;
     }
 
@@ -270,7 +277,7 @@ record ClusterState(
                 .orElse("");
     }
 
-    private List<String> advice() {
+    private List<String> advice(String where) {
         if (!isWhole()) {
             var lines = new ArrayList<String>();
             nodes.stream()
@@ -279,7 +286,7 @@ record ClusterState(
                             && partitions.stream()
                                     .noneMatch(partition -> partition.replicas().contains(node.id())))
                     .forEach(node -> lines.add("If node " + node.id() + " is gone for good, remove it with"
-                            + " \"barnabas cluster remove " + node.id() + bootstrapServer() + "\"."));
+                            + " \"barnabas cluster remove " + node.id() + where + "\"."));
             lines.add(WAIT);
             return lines;
         }

@@ -11,8 +11,9 @@ import io.barnabas.broker.tool.balance.LeftThrottle;
  * {@code barnabas cluster status}: prints the state of a cluster, or whether one node can be restarted.
  *
  * @param waits whether to ask again as long as the answer may get better
+ * @param dataOption see {@link ClusterState#lines}
  */
-record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits) {
+record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits, Optional<String> dataOption) {
     /** The exit code if the cluster responds but something is wrong. */
     private static final int NOT_WHOLE = 2;
 
@@ -23,7 +24,8 @@ record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits) {
         var node = call.node();
         call.target().local().ifPresent(cluster -> cluster.need(node));
         var out = call.invocation().out();
-        int code = new ClusterStatus(out, node, call.options().has("--wait")).show(call::state);
+        var dataOption = call.target().local().map(cluster -> NodeProcesses.dataOption(cluster, call.invocation()));
+        int code = new ClusterStatus(out, node, call.options().has("--wait"), dataOption).show(call::state);
         // While nodes are down, further questions would only delay the report.
         if (code == 0 && node.isEmpty()) {
             LeftThrottle.sentence(call.client()).ifPresent(out::println);
@@ -44,7 +46,7 @@ record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits) {
             }
         }
         if (node.isEmpty()) {
-            state.lines().forEach(out::println);
+            state.lines(dataOption).forEach(out::println);
             return state.isWhole() ? 0 : NOT_WHOLE;
         }
         var obstacle = state.obstacleToRestart(node.get());

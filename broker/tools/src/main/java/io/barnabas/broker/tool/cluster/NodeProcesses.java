@@ -143,9 +143,12 @@ final class NodeProcesses {
 
     /** The command in quotes, as the user can paste it into a shell. */
     private String startCommand(Optional<Integer> node) {
-        return "\"barnabas cluster start" + node.map(id -> " " + id).orElse("")
-                + (cluster.home().equals(call.here().resolve("cluster")) ? "" : " --data " + shellWord(cluster.home()))
-                + '"';
+        return "\"barnabas cluster start" + node.map(id -> " " + id).orElse("") + dataOption(cluster, call) + '"';
+    }
+
+    /** What a command needs at its end to find this cluster; empty for the usual folder. */
+    static String dataOption(LocalCluster cluster, Invocation call) {
+        return cluster.home().equals(call.here().resolve("cluster")) ? "" : " --data " + shellWord(cluster.home());
     }
 
     static String shellWord(Path path) {

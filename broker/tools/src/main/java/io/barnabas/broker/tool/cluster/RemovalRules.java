@@ -8,6 +8,7 @@ import java.util.Set;
 import io.barnabas.broker.client.balance.BrokerState;
 import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.broker.client.balance.PartitionState;
+import io.barnabas.broker.tool.balance.Cordons;
 
 /** Says why a cluster cannot do without a node. Each reason continues "Node N cannot be removed: ". No I/O. */
 final class RemovalRules {
@@ -70,10 +71,16 @@ final class RemovalRules {
                     .filter(broker -> partition.replicas().contains(broker.id()) || (broker.up() && !broker.cordoned()))
                     .count();
             if (places < partition.replicas().size()) {
+                var cordoned = others.stream()
+                        .filter(broker -> broker.up() && broker.cordoned())
+                        .map(BrokerState::id)
+                        .filter(other -> !partition.replicas().contains(other))
+                        .toList();
                 return Optional.of(name(partition) + " has "
                         + partition.replicas().size() + " replicas, and the other"
-                        + " brokers can hold only " + places + ". Add a node, or lower the number with \"barnabas topic"
-                        + " replicate\".");
+                        + " brokers can hold only " + places + ". "
+                        + (cordoned.isEmpty() ? "Add" : liftCordons(cordoned) + ", add")
+                        + " a node, or lower the number with \"barnabas topic replicate\".");
             }
         }
         return tooFew("min.insync.replicas", minInsync, up, "producers with acks=all")
@@ -82,6 +89,14 @@ final class RemovalRules {
                         defaultReplicas,
                         others.stream().map(BrokerState::id).toList(),
                         "new topics"));
+    }
+
+    private static String liftCordons(List<Integer> brokers) {
+        var ids = Report.ids(brokers);
+        boolean isOne = brokers.size() == 1;
+        return (isOne ? "Broker " + ids + " is" : "Brokers " + ids + " are")
+                + " cordoned. Lift that with \"barnabas config unset broker " + (isOne ? ids : "N") + " " + Cordons.KEY
+                + "\"";
     }
 
     private static Optional<String> tooFew(String key, int needed, List<Integer> brokers, String who) {

@@ -12,6 +12,7 @@ import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.UpdateFeaturesRequest;
 import io.barnabas.protocol.message.UpdateFeaturesResponse;
@@ -47,6 +48,7 @@ final class Upgrade {
             versions(client, members, broker).ifPresent(answer -> answers.put(broker, answer));
         }
         var raises = raises(answers);
+        earlierReleases(answers).ifPresent(report::note);
         if (raises.isEmpty()) {
             report.tell("upgraded", "The cluster has the newest feature levels of this version.", Map.of());
             return 0;
@@ -84,6 +86,24 @@ final class Upgrade {
         } catch (ApiException silent) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * A sentence about the brokers of earlier releases, which may support the same levels. Brokers hide our own APIs from
+     * clients, but those releases also lack ShareGroupHeartbeat, which later ones list even while share groups are off.
+     */
+    static Optional<String> earlierReleases(Map<Integer, ApiVersionsResponse> answers) {
+        var ids = answers.keySet().stream()
+                .filter(id -> answers.get(id).apiKeys().stream()
+                        .noneMatch(api -> api.apiKey() == ApiKey.SHARE_GROUP_HEARTBEAT.id()))
+                .toList();
+        if (ids.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isOne = ids.size() == 1;
+        return Optional.of((isOne ? "Node " : "Nodes ") + Report.ids(ids) + (isOne ? " runs" : " run")
+                + " an earlier release. Restart " + (isOne ? "it" : "them")
+                + " with this version before you move replicas or use share groups or streams groups.");
     }
 
     /** Never lowers a level, and leaves {@code kraft.version} to the configuration of the controllers. */

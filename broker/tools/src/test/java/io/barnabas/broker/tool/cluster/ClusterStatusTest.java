@@ -26,7 +26,7 @@ class ClusterStatusTest {
 
     /** It fails if it asks for more states than these. */
     private int waitForNodeOne(ClusterState... states) throws InterruptedException {
-        return new ClusterStatus(new PrintStream(out, true, UTF_8), Optional.of(1), true)
+        return new ClusterStatus(new PrintStream(out, true, UTF_8), Optional.of(1), true, Optional.empty())
                 .show(List.of(states).iterator()::next);
     }
 

@@ -11,6 +11,7 @@ import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.broker.client.balance.PartitionState;
 import io.barnabas.broker.format.Release;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +83,20 @@ class NodeRulesTest {
     }
 
     @Test
+    void aRefusalNamesTheCordonsThatAreInTheWay() {
+        assertSays(
+                "only 2. Broker 4 is cordoned. Lift that with \"barnabas config unset broker 4 cordoned.log.dirs\", add",
+                RemovalRules.ofReplicas(3, layout(ALL, ALL, up(1), up(2), up(3), up(4).asCordoned()), 1, 1));
+        var two = layout(ALL, ALL, up(1), up(2), up(3), up(4).asCordoned(), up(5).asCordoned());
+        assertSays(
+                "Brokers 4, 5 are cordoned. Lift that with \"barnabas config unset broker N cordoned.log.dirs\"",
+                RemovalRules.ofReplicas(3, two, 1, 1));
+        // Broker 2 has a replica already, 3 leaves, and 4 is down.
+        var harmless = layout(ALL, ALL, up(1), up(2).asCordoned(), up(3).asCordoned(), down(4).asCordoned());
+        assertSays("only 2. Add a node", RemovalRules.ofReplicas(3, harmless, 1, 1));
+    }
+
+    @Test
     void aDeadNodeStaysWhileItMayHaveTheOnlyCopy() {
         for (var inSync : List.of(List.of(3), List.<Integer>of())) {
             assertSays(
@@ -121,5 +136,16 @@ class NodeRulesTest {
                         .map(sentence -> sentence.substring(0, 23))
                         .toList());
         assertEquals(List.of(), Upgrade.raises(Map.of(1, node(newest + 1, newest + 1))));
+    }
+
+    @Test
+    void anEarlierReleaseIsNamedAlthoughItHasTheNewestLevels() {
+        int newest = Release.latest().level();
+        var old = node(newest, newest);
+        var current = node(newest, newest);
+        current.apiKeys().add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.SHARE_GROUP_HEARTBEAT.id()));
+        assertEquals(Optional.empty(), Upgrade.earlierReleases(Map.of(1, current)));
+        assertSays("Node 2 runs an earlier release", Upgrade.earlierReleases(Map.of(1, current, 2, old)));
+        assertSays("Nodes 2, 3 run an earlier release", Upgrade.earlierReleases(Map.of(1, current, 3, old, 2, old)));
     }
 }
