@@ -15,6 +15,9 @@ final class LoggedErrors {
     private static final Pattern OF_FULL_DISK = Pattern.compile("No space left|until there is space");
     private static final Pattern OF_FAILED_DISK =
             Pattern.compile("(?i)log director(y|ies)|Read-only file system|Input/output error");
+    /** What follows if the metadata log is written before its node has stopped. These lines do not repeat the cause. */
+    private static final Pattern OF_FAILED_QUORUM =
+            Pattern.compile("fail to appendEntries|can no longer follow the cluster metadata");
 
     private final Path log;
     private long position;
@@ -47,7 +50,9 @@ final class LoggedErrors {
     private static boolean explains(NodeFault fault, String error) {
         return switch (fault) {
             case FULL_DISK -> OF_FULL_DISK.matcher(error).find();
-            case FAILING_DISK -> OF_FAILED_DISK.matcher(error).find();
+            case FAILING_DISK ->
+                OF_FAILED_DISK.matcher(error).find()
+                        || OF_FAILED_QUORUM.matcher(error).find();
             case KILL, PAUSE, CUT, MUTE, RESTART -> false;
         };
     }

@@ -121,6 +121,16 @@ class SoakRulesTest {
     }
 
     @Test
+    void theQuorumMayFailWithItsDisk(@TempDir Path folder) throws IOException {
+        var lines = List.of(
+                "[2026-01-01 00:00:00,000] ERROR **Critical error**, fail to appendEntries, nAppent=0, toAppend=1",
+                "[2026-01-01 00:00:00,000] ERROR This node must stop, because it can no longer follow the cluster metadata");
+        var log = Files.write(folder.resolve("log"), lines);
+        assertEquals(List.of(), new LoggedErrors(log).next(Optional.of(NodeFault.FAILING_DISK)));
+        assertEquals(lines, new LoggedErrors(log).next(Optional.of(NodeFault.FULL_DISK)));
+    }
+
+    @Test
     void theSurvivorGetsEveryFaultThatItsProcessOutlives() {
         var random = new Random(1);
         var ofSurvivor = Stream.generate(() -> Strike.next(random))
