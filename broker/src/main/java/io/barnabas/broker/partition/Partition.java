@@ -168,7 +168,7 @@ public final class Partition {
      * until {@code done} is called.
      *
      * @param allInsync true for acks=all: the append is refused with NOT_ENOUGH_REPLICAS if too few replicas are in
-     *     sync
+     *     sync, unless the log already has the batch
      * @param done called once, unless the result is Rejected: when the batches are committed (acks=all) or written
      *     (otherwise), or when it is no longer known whether they will be. Never called before this method returns
      */

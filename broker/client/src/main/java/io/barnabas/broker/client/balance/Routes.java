@@ -25,8 +25,8 @@ final class Routes {
 
     private final Set<Movable> barred = new HashSet<>();
     /**
-     * By group: for each broker, {@link #words} with a bit for each broker where its movables cannot go, as far as
-     * earlier visits have shown. A group has one array, because a visit reads nearly all of it.
+     * A matrix of bits for each group. Bit b of row a is set if earlier visits have shown that nothing of the group can
+     * go from broker a to broker b. The rows have {@link #words} longs and share one array, because a visit reads most.
      */
     private final long[][] outOfReach;
 

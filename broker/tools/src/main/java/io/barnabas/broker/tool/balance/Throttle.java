@@ -106,7 +106,10 @@ final class Throttle {
         }
     }
 
-    /** Reads own values. A former rate of this command counts as its latest. */
+    /**
+     * Reads the values that are set, without defaults. A broker that lags may still show an earlier rate of this command.
+     * That is replaced by the latest one, so that it is not taken for an operator's choice.
+     */
     private Map<Setting, Optional<String>> current(Collection<Setting> settings) {
         var own = own(settings, configs.read(settings));
         own.replaceAll((setting, value) ->
