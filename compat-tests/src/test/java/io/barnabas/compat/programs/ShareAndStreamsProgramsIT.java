@@ -131,6 +131,8 @@ class ShareAndStreamsProgramsIT {
             records(session, "clicks");
             // A changelog that the broker had to create would make the epochs depend on timing.
             create(session, "counter-store-changelog");
+            // Kafka shows a topic before its coordinator knows it. It knows it when a later change is shown.
+            create(session, "later");
             try (var member = new ManualStreamsMember(session.bootstrapServers(), "counter", "one", "clicks")) {
                 member.commit(0, 4);
                 describe(session, STREAMS_GROUPS, "counter");
