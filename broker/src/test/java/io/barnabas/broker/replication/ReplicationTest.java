@@ -16,6 +16,7 @@ import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.Durability;
 import io.barnabas.storage.log.LogConfig;
 import org.junit.jupiter.api.Test;
@@ -109,15 +110,52 @@ class ReplicationTest {
         }
     }
 
+    @Test
+    void aBatchThatIsSentAgainIsNotRefusedForAFullDisk() throws Exception {
+        try (var cluster = new ReplicatedPartition(directory, 2, 2)) {
+            cluster.pass(SOON_MS);
+            var leader = cluster.node(1).partition();
+            cluster.node(2).reachable = false;
+            produceIdempotently(cluster);
+            cluster.pass(SOON_MS);
+            leader.log().directory().reserve().check(Long.MAX_VALUE);
+
+            var again = produceIdempotently(cluster);
+            var next = produceIdempotently(cluster, 1);
+            cluster.pass(SOON_MS);
+            assertFalse(again.isDone());
+            assertEquals(ErrorCode.KAFKA_STORAGE_ERROR, next.getNow(null));
+
+            cluster.node(2).reachable = true;
+            cluster.tell(cluster.node(2));
+            cluster.pass(3_000);
+            assertEquals(ErrorCode.NONE, again.getNow(null));
+
+            var afterTheCommit = produceIdempotently(cluster);
+            cluster.pass(SOON_MS);
+            assertEquals(ErrorCode.NONE, afterTheCommit.getNow(null));
+            assertTrue(leader.isDiskFull());
+            assertEquals(1, highWatermark(cluster.node(1)));
+            assertSameLogs(cluster, 1, 2);
+        }
+    }
+
     private static CompletableFuture<ErrorCode> produceIdempotently(ReplicatedPartition cluster) {
+        return produceIdempotently(cluster, 0);
+    }
+
+    private static CompletableFuture<ErrorCode> produceIdempotently(ReplicatedPartition cluster, int sequence) {
         var outcome = new CompletableFuture<ErrorCode>();
         var leader = cluster.node(1).partition();
         leader.worker().execute(() -> {
             var batch = new RecordBatchBuilder()
-                    .producer(7, (short) 0, 0)
+                    .producer(7, (short) 0, sequence)
                     .append(1_000, null, ByteBuffer.wrap(new byte[1]), List.of())
                     .build();
-            leader.append(batch, AppendOrigin.CLIENT, true, 1_000, outcome::complete);
+            var result = leader.append(batch, AppendOrigin.CLIENT, true, 1_000, outcome::complete);
+            if (result instanceof AppendResult.Rejected rejected) {
+                outcome.complete(rejected.error());
+            }
         });
         return outcome;
     }
