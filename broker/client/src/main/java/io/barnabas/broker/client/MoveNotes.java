@@ -63,7 +63,8 @@ public final class MoveNotes {
     private static ApiException tooOld() {
         return new ApiException(
                 ErrorCode.UNSUPPORTED_VERSION,
-                "A node does not know the key " + COMMANDS
-                        + ". Replicas can be moved when all nodes run this version of Barnabas.");
+                "Replicas cannot be moved while a node runs an earlier release, which does not know the key " + COMMANDS
+                        + ". \"barnabas cluster upgrade\" names such brokers, but not nodes that are only controllers."
+                        + " Restart these nodes with this version of Barnabas, and repeat the command.");
     }
 }

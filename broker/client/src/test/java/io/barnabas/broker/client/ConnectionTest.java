@@ -21,11 +21,14 @@ import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.DeleteGroupsRequest;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
+import io.barnabas.protocol.message.DescribeConfigsResponse;
+import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.WireWriter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -119,6 +122,33 @@ class ConnectionTest {
         assertEquals(3, requests.size());
     }
 
+    /** Such a broker hides the value of a key that it does not know, and its controller appends to no such key. */
+    @Test
+    void theUserLearnsHowToFindTheNodesThatAreTooOldForMoves() throws Exception {
+        var hidden = new DescribeConfigsResponse.DescribeConfigsResourceResult()
+                .name(MoveNotes.COMMANDS)
+                .value(null);
+        var described = new DescribeConfigsResponse()
+                .results(List.of(new DescribeConfigsResponse.DescribeConfigsResult().configs(List.of(hidden))));
+        var refused = new IncrementalAlterConfigsResponse()
+                .responses(List.of(new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse()
+                        .errorCode(ErrorCode.INVALID_CONFIG.code())));
+        talk(
+                request -> frame(
+                        request.correlationId(),
+                        request.api() == ApiKey.API_VERSIONS.id()
+                                ? versions()
+                                : request.api() == ApiKey.DESCRIBE_CONFIGS.id() ? described : refused,
+                        request.version()),
+                client -> {
+                    var notes = new MoveNotes(client);
+                    for (var step : List.<Executable>of(notes::read, () -> notes.enqueue("a"))) {
+                        var message = assertThrows(ApiException.class, step).getMessage();
+                        assertTrue(message.contains("\"barnabas cluster upgrade\" names"), message);
+                    }
+                });
+    }
+
     private static ApiVersionsResponse versions() {
         var keys = new ArrayList<ApiVersionsResponse.ApiVersion>();
         keys.add(new ApiVersionsResponse.ApiVersion()
@@ -126,6 +156,10 @@ class ConnectionTest {
                 .maxVersion((short) 1));
         keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.LIST_GROUPS.id()));
         keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.DELETE_GROUPS.id()));
+        keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.INCREMENTAL_ALTER_CONFIGS.id()));
+        keys.add(new ApiVersionsResponse.ApiVersion()
+                .apiKey(ApiKey.DESCRIBE_CONFIGS.id())
+                .maxVersion((short) 1));
         keys.add(new ApiVersionsResponse.ApiVersion()
                 .apiKey(ApiKey.CREATE_TOPICS.id())
                 .maxVersion((short) 4));
