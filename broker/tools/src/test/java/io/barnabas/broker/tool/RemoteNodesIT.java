@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
@@ -181,6 +182,79 @@ class RemoteNodesIT {
                 run(0, "topic delete " + topic);
             }
         }
+    }
+
+    /** The move of "from8" waits for node 9, and that of "from9" for node 8, so neither removal may just wait. */
+    @Test
+    void movesOfOthersToAnotherDeadNodeHoldUpOnlyTheirOwnPartitions() throws Exception {
+        var dead = List.of(8, 9, 10);
+        for (int id : dead) {
+            cluster.addBroker(id);
+        }
+        try (var client = new Client(Addresses.parse(server, 0), "test", 30_000, 30_000)) {
+            for (int id : dead) {
+                new TopicAdmin(client).create("from" + id, -1, -1, List.of(List.of(1, id)), Map.of());
+                cluster.awaitTopics("from" + id);
+            }
+            dead.forEach(cluster::stop);
+            var moves = Map.of(
+                    new TopicPartition("from8", 0), List.of(1, 9), new TopicPartition("from9", 0), List.of(1, 8));
+            var reassignments = new Reassignments(client);
+            reassignments.start(moves);
+            var underWay = reassignments.list();
+
+            var unrelated = runUntil(0, "cluster remove 10 --yes", "Node 10 is removed.");
+            assertFalse(unrelated.join().contains("finished first"), unrelated::join);
+            assertEquals(underWay, reassignments.list());
+
+            var heldUp = runUntil(1, "cluster remove 8 --yes", "Stuck: from8-0, because broker 9 is down.");
+            run(0, "cluster balance --cancel");
+            var output = heldUp.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            assertTrue(output.contains("\"barnabas cluster remove 9\""), output);
+
+            runUntil(0, "cluster remove 9 --yes", "Node 9 is removed.").join();
+            runUntil(0, "cluster remove 8 --yes", "Node 8 is removed.").join();
+            assertEquals(Map.of(), reassignments.list());
+            for (int id : dead) {
+                await().atMost(PATIENCE)
+                        .until(() -> partition(client, "from" + id).isrNodes().size() == 2);
+                run(0, "topic delete from" + id);
+            }
+        }
+    }
+
+    @Test
+    void aMoveToTwoDeadNodesLosesOneAtATime() throws Exception {
+        for (int id : List.of(11, 12)) {
+            cluster.addBroker(id);
+            cluster.stop(id);
+        }
+        try (var client = new Client(Addresses.parse(server, 0), "test", 30_000, 30_000)) {
+            new TopicAdmin(client).create("both", -1, -1, List.of(List.of(1)), Map.of());
+            cluster.awaitTopics("both");
+            new Reassignments(client).start(Map.of(new TopicPartition("both", 0), List.of(11, 12)));
+
+            var removal = runUntil(0, "cluster remove 11 --yes", "Stuck: both-0, because broker 12 is down. Start it.");
+            cluster.addBroker(12);
+            assertTrue(removal.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).contains("Node 11 is removed."));
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            Set.copyOf(partition(client, "both").isrNodes()).equals(Set.of(1, 12)));
+            run(0, "topic delete both");
+            cluster.stop(12);
+            says(0, "cluster remove 12 --yes", "Node 12 is removed.");
+        }
+    }
+
+    /** Begins a command that might never end, and waits until it has printed a text. */
+    private static CompletableFuture<String> runUntil(int code, String line, String expected) {
+        var bytes = new ByteArrayOutputStream();
+        var command = CompletableFuture.supplyAsync(() -> run(code, line, bytes));
+        Supplier<String> output = () -> bytes.toString(UTF_8);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertTrue(command.isDone() || output.get().contains(expected), output));
+        assertTrue(output.get().contains(expected), output);
+        return command;
     }
 
     private static MetadataResponse.MetadataResponsePartition partition(Client client, String topic) {

@@ -18,13 +18,34 @@ import io.barnabas.protocol.TopicPartition;
 
 /**
  * The reassignments that can never end, because they wait for a leaving broker that is down. A command replaces them,
- * whoever began them.
+ * whoever began them. Those that wait for another broker that is down are only stalled: it may come back, so they stay.
  */
 record DeadEnds(Client client, Set<Integer> leaving) {
     /** Whether a move that is under way is one of them. */
     boolean includes(Move move, Look look) {
         return look.awaited(move).stream()
                 .anyMatch(id -> leaving.contains(id) && !look.brokers().containsKey(id));
+    }
+
+    /** Whether a removal goes on beside a move. If it waited, the removals of two dead brokers could block each other. */
+    boolean passes(Move move, Look look) {
+        return !leaving.isEmpty() && !look.brokers().keySet().containsAll(look.awaited(move));
+    }
+
+    /** The moves under way that a removal passes, but does not replace. */
+    List<Move> stalled(List<Move> underWay) {
+        if (leaving.isEmpty() || underWay.isEmpty()) {
+            return List.of();
+        }
+        var look = Look.at(client, underWay);
+        return underWay.stream()
+                .filter(move -> passes(move, look) && !includes(move, look))
+                .toList();
+    }
+
+    /** Whether a leaving broker has a replica for as long as a move is under way. */
+    boolean holdsLeaving(Move move) {
+        return !Collections.disjoint(move.before(), leaving) || !Collections.disjoint(move.after(), leaving);
     }
 
     Map<TopicPartition, Move> find() {

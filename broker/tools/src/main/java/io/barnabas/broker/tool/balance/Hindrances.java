@@ -87,7 +87,9 @@ final class Hindrances {
         for (int broker : look.awaited(move)) {
             var dirs = look.brokers().get(broker);
             if (dirs == null) {
-                return Optional.of("broker " + broker + " is down");
+                return Optional.of(
+                        "broker " + broker + " is down. Start it. If it is gone for good, press Ctrl-C and run"
+                                + " \"barnabas cluster remove " + broker + "\" first");
             }
             long needed = look.bytesLeft(move, broker) + dirs.totalBytes() / 100 * RESERVE_PERCENT;
             if (dirs.freeBytes() >= 0 && dirs.freeBytes() < needed) {

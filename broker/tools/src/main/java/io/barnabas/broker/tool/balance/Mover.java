@@ -82,7 +82,11 @@ public final class Mover {
         var stuck = deadEnds.find();
         var plan = deadEnds.plan(job, layout, stuck);
         var settings = job.settings().apply(layout);
-        int underWay = Math.max(0, new Reassignments(client).list().size() - stuck.size());
+        var ongoing = Moves.of(new Reassignments(client).list());
+        var unrelated = deadEnds.stalled(ongoing).stream()
+                .filter(move -> !deadEnds.holdsLeaving(move))
+                .toList();
+        int underWay = Math.max(0, ongoing.size() - stuck.size() - unrelated.size());
         var cordoned = layout.brokers().stream()
                 .filter(BrokerState::cordoned)
                 .map(BrokerState::id)
@@ -254,10 +258,12 @@ public final class Mover {
         work.cordons().set(job.leaving());
         work.moves().resume();
         for (int plans = 1; ; plans++) {
-            work.moves().awaitOthers();
+            var stalled = work.moves().awaitOthers();
             var layout = awaitBrokers(job, expected, work.claim());
             var stuck = retries.get(work.deadEnds()::find);
-            var plan = work.deadEnds().plan(job, layout, stuck);
+            var whole = work.deadEnds().plan(job, layout, stuck);
+            var plan =
+                    new Plan(Moves.without(whole.moves(), stalled), whole.obstacles(), whole.before(), whole.after());
             if (!plan.isEmpty() && plans < MAX_PLANS) {
                 int done = work.moves().tally().movesDone();
                 work.moves().carryOut(plan, stuck);
@@ -266,6 +272,9 @@ public final class Mover {
                     retries.pause(pace.pollMs());
                     work.claim().keep();
                 }
+                continue;
+            }
+            if (work.moves().awaitStalled(stalled)) {
                 continue;
             }
             List<Plan.Obstacle> obstacles = new ArrayList<>(plan.obstacles());

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Reassignments;
@@ -87,7 +89,7 @@ final class Moves {
         if (!rest.isEmpty()) {
             report.notice("Continuing " + Report.count(rest.size(), "move") + " of an earlier command.");
             throttle.setRate(wantedRate);
-            watch(throttle.prepare(rest), true);
+            watchOwn(throttle.prepare(rest));
         }
         throttle.restoreTopics();
     }
@@ -97,16 +99,36 @@ final class Moves {
         return moves.stream().filter(move -> !stuck.containsKey(Look.id(move))).toList();
     }
 
-    /** Waits until no reassignment is under way, except for those that cannot end. */
-    void awaitOthers() {
+    /** Waits until no reassignment is under way, except for {@link DeadEnds} and the stalled ones, which it returns. */
+    List<Move> awaitOthers() {
         while (true) {
             var others = withoutDeadEnds(of(retries.get(reassignments::list)));
-            if (others.isEmpty()) {
-                return;
+            var stalled = retries.get(() -> deadEnds.stalled(others));
+            if (stalled.size() == others.size()) {
+                return stalled;
             }
-            report.notice("Waiting for reassignments that somebody else began: " + Hindrances.names(others) + " ...");
-            watch(others, false);
+            await(without(others, stalled), deadEnds::passes);
         }
+    }
+
+    /** Waits for those of the stalled moves that keep a replica on a leaving broker. Returns whether there were any. */
+    boolean awaitStalled(List<Move> stalled) {
+        var needed = stalled.stream().filter(deadEnds::holdsLeaving).toList();
+        if (!needed.isEmpty()) {
+            await(needed, deadEnds::includes);
+        }
+        return !needed.isEmpty();
+    }
+
+    private void await(List<Move> others, BiPredicate<Move, Look> givesUp) {
+        report.notice("Waiting for reassignments that somebody else began: " + Hindrances.names(others) + " ...");
+        watch(others, false, givesUp);
+    }
+
+    /** The moves of the partitions that the others do not move. */
+    static List<Move> without(List<Move> moves, List<Move> others) {
+        var ids = others.stream().map(Look::id).collect(Collectors.toSet());
+        return moves.stream().filter(move -> !ids.contains(Look.id(move))).toList();
     }
 
     /**
@@ -121,7 +143,7 @@ final class Moves {
             awaitOthers();
             var look = retries.get(() -> Look.at(client, portion));
             var possible = portion.stream()
-                    .filter(move -> isPossible(move, look, stuck.containsKey(Look.id(move))))
+                    .filter(move -> isPossible(move, look, stuck.get(Look.id(move))))
                     .toList();
             tally.begin(portion);
             if (possible.isEmpty()) {
@@ -131,15 +153,24 @@ final class Moves {
                 throttle.setRate(wantedRate);
             }
             throttle.cover(look.brokers().keySet());
-            watch(start(throttle.prepare(possible), stuck), true);
+            watchOwn(start(throttle.prepare(possible), stuck));
             throttle.restoreTopics();
         }
     }
 
-    private static boolean isPossible(Move move, Look look, boolean replaces) {
+    /**
+     * A replacement may wait for a dead broker that the stuck move has waited for. Otherwise neither of two dead targets
+     * could be removed.
+     *
+     * @param stuck the move that this one replaces, or null
+     */
+    private static boolean isPossible(Move move, Look look, Move stuck) {
+        boolean replaces = stuck != null;
         return look.leader(move) >= 0
                 && (replaces || look.partitions().get(Look.id(move)).all().equals(move.before()))
-                && look.brokers().keySet().containsAll(look.awaited(move));
+                && look.awaited(move).stream()
+                        .allMatch(id -> look.brokers().containsKey(id)
+                                || (replaces && stuck.after().contains(id)));
     }
 
     /** Returns the moves that have begun. Of the reassignments under way, only the stuck ones are replaced. */
@@ -170,7 +201,11 @@ final class Moves {
         return List.copyOf(begun);
     }
 
-    private void watch(List<Move> moves, boolean areOwn) {
+    private void watchOwn(List<Move> moves) {
+        watch(moves, true, (move, look) -> false);
+    }
+
+    private void watch(List<Move> moves, boolean areOwn, BiPredicate<Move, Look> givesUp) {
         List<Move> unfinished = new ArrayList<>(moves);
         var growth = new Growth();
         var hindrances = new Hindrances(pace.stuckMs());
@@ -184,7 +219,7 @@ final class Moves {
             List<Move> undone = new ArrayList<>();
             for (var move : List.copyOf(unfinished)) {
                 var replicas = look.partitions().get(Look.id(move));
-                if (runs(move, ongoing) && (areOwn || !deadEnds.includes(move, look))) {
+                if (runs(move, ongoing) && !givesUp.test(move, look)) {
                     continue;
                 }
                 if (areOwn && replicas != null && !replicas.all().equals(move.after())) {

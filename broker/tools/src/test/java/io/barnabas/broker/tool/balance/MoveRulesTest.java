@@ -60,7 +60,8 @@ class MoveRulesTest {
                 List.of("Stuck: t-0, because there is no leader to copy from."),
                 reasons(look(0, -1, 9, 1, DISK), look(1_000, -1, 9, 1, DISK), look(9_000, -1, 9, 1, DISK)));
         assertEquals(
-                List.of("Stuck: t-0, because broker 3 is down."),
+                List.of("Stuck: t-0, because broker 3 is down. Start it. If it is gone for good, press Ctrl-C and run"
+                        + " \"barnabas cluster remove 3\" first."),
                 reasons(look(0, 1, 9, 1, DISK), look(1_000, 1, 9, -1, DISK)));
         assertEquals(
                 List.of("Stuck: t-0, because the disk of broker 3 is too full."),
