@@ -163,7 +163,11 @@ final class ShareStateScenarios {
             FindCoordinatorResponseData found = session.quietly(find(key.key()), 6);
             return found.coordinators().get(0).errorCode() == 0;
         });
-        awaitCoordinator(session, key);
+        // Kafka's share coordinator learns of a topic later than the other parts of the broker.
+        Session.await("the coordinator to know the topic", () -> {
+            ReadShareGroupStateSummaryResponseData summary = session.quietly(key.summarize(), 1);
+            return summary.results().get(0).partitions().get(0).errorCode() == 0;
+        });
         return key;
     }
 
