@@ -222,6 +222,9 @@ class ShareAndStreamsProgramsIT {
             run(session, CLIENT_METRICS, "--describe" + name);
             run(session, CLIENT_METRICS, "--delete" + name);
             session.until(admin -> !describes(session, name, "java"));
+            // Kafka stops describing the configs before it stops listing the subscription.
+            session.until(admin ->
+                    !session.unrecorded("", CLIENT_METRICS, "--list").out().contains("sub"));
             run(session, CLIENT_METRICS, "--list");
         });
     }
