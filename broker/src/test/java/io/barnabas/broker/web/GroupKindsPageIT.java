@@ -17,6 +17,7 @@ import io.barnabas.broker.testing.ManualStreamsMember;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.TopicPartition;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -131,14 +132,18 @@ class GroupKindsPageIT {
             admin.createTopics(List.of(new NewTopic("wide", 5, (short) 1)))
                     .all()
                     .get();
-            long others = shareSeries();
+            // Each other share group has one partition.
+            int others = admin.listGroups(ListGroupsOptions.forShareGroups())
+                    .all()
+                    .get()
+                    .size();
             var offsets = new HashMap<TopicPartition, Long>();
             for (int partition = 0; partition < 5; partition++) {
                 offsets.put(new TopicPartition("wide", partition), 0L);
             }
             new ShareOffsets(client, "many").alter(offsets);
             assertMetric("barnabas_sharegroup_lag_omitted", (double) (others + 2));
-            assertEquals(3, shareSeries());
+            await().atMost(Duration.ofMinutes(1)).until(GroupKindsPageIT::shareSeries, count -> count == 3);
             new GroupAdmin(client).delete("many");
             assertMetric("barnabas_sharegroup_lag_omitted", 0);
         }
