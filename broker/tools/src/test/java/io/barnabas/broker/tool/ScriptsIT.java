@@ -132,11 +132,18 @@ class ScriptsIT {
 
     @Test
     void theClassDataArchiveMadeAtPackageTimeFits() throws Exception {
-        var answer = run(Map.of("KAFKA_OPTS", "-Xshare:on"), BIN.resolve("kafka-storage.sh"), "random-uuid");
+        var demand = Runtime.version().feature() >= 25 ? "-XX:AOTMode=on" : "-Xshare:on";
+        var answer = run(Map.of("KAFKA_OPTS", demand), BIN.resolve("kafka-storage.sh"), "random-uuid");
         assertEquals(0, answer.code(), answer::text);
         try (var libs = Files.newDirectoryStream(BIN.resolveSibling("libs"), "*.jsa")) {
             assertTrue(libs.iterator().hasNext(), "no archive");
         }
+    }
+
+    @Test
+    void usersMayTurnOffTheClassDataArchive() throws Exception {
+        var answer = run(Map.of("KAFKA_OPTS", "-Xshare:off"), BIN.resolve("kafka-storage.sh"), "random-uuid");
+        assertEquals(0, answer.code(), answer::text);
     }
 
     /** Some releases of Java 25 would run the old classes of a jar that was replaced. */
