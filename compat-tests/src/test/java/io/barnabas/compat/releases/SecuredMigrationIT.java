@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
@@ -20,6 +21,9 @@ import io.barnabas.compat.cluster.Role;
 import io.barnabas.compat.programs.InThisJvm;
 import io.barnabas.compat.programs.Waiting;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
 import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -32,6 +36,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -262,8 +267,20 @@ class SecuredMigrationIT {
         barnabas.start();
         try (var admin = Admin.create(Map.of("bootstrap.servers", barnabas.bootstrapServers()))) {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+            var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            var changes = new AtomicLong();
+            Waiting.until("a snapshot has the topic " + topic, PATIENCE, () -> {
+                if (isInSnapshot(topic)) {
+                    return true;
+                }
+                // A change starts no snapshot while the last one is being written, so another change must follow.
+                var size = new ConfigEntry("retention.bytes", Long.toString(changes.incrementAndGet()));
+                admin.incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(size, OpType.SET))))
+                        .all()
+                        .get();
+                return false;
+            });
         }
-        Waiting.until("a snapshot has the topic " + topic, PATIENCE, () -> isInSnapshot(topic));
         barnabas.stop();
         barnabas.install(null);
     }
