@@ -1,14 +1,6 @@
 package io.barnabas.broker.replication;
 
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -19,13 +11,8 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.message.FetchRequest;
-import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 import io.barnabas.protocol.message.FetchRequest.ReplicaState;
 import io.barnabas.protocol.message.FetchResponse;
-import io.barnabas.protocol.message.ListOffsetsRequest;
-import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
-import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
-import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +22,8 @@ import org.slf4j.event.Level;
  * Copies partitions that one other broker leads, over one connection. There is one Fetch request at a time. The next
  * one is sent when the records of the last response are written here, so that its offsets tell the leader what this
  * broker has. Its response contains all records that the leader received meanwhile. A request names only partitions
- * that have changed here. If a write stalls, the other partitions continue without it. See decisions/0022.
+ * that have changed here ({@link CopiedPartitions}). If a write stalls, the other partitions continue without it. See
+ * decisions/0022. {@link FetchOffsets} decides where to continue when the leader does not have the fetch offset.
  *
  * <p>It has no thread of its own: the connection's thread passes the response to the workers of the partitions, and the
  * last worker to finish sends the next request. Any thread may call it; the object guards its state.
@@ -45,9 +33,6 @@ final class ReplicaFetcher {
     private static final int NO_SESSION = -1;
     /** The first pause after an error. Each further one is twice as long, up to replica.fetch.backoff.ms. */
     private static final int FIRST_PAUSE_MS = 20;
-
-    private static final long LATEST = -1;
-    private static final long EARLIEST = -2;
 
     private final int leaderId;
     /** See {@link ParallelFetchers}. */
@@ -59,14 +44,9 @@ final class ReplicaFetcher {
     private final Timer timer;
     private final HeldResponses held;
     private final Patience patience;
+    private final FetchOffsets offsets;
     private final CopyWriter writer;
-    private final Map<TopicIdPartition, Copy> copies = new HashMap<>();
-    /** Partitions whose state may have changed here since it was last told to the leader. */
-    private final Set<TopicIdPartition> changed = new LinkedHashSet<>();
-    /** Partitions for which the leader must hear from this broker often, see {@link #isSettled}. */
-    private final Set<TopicIdPartition> unsettled = new HashSet<>();
-    /** What the leader is asked for, by the last request or an earlier one of the session. */
-    private final Map<Place, Copy> asked = new HashMap<>();
+    private final CopiedPartitions partitions;
 
     private final FollowerSession session = new FollowerSession();
     /** The epoch of this broker in the current session. */
@@ -106,7 +86,9 @@ final class ReplicaFetcher {
         this.timer = timer;
         this.held = held;
         this.patience = new Patience(clock);
-        this.writer = new CopyWriter(leaderId, throttle, clock, this::pause, this::resetFetchOffset);
+        this.offsets = new FetchOffsets(leaderId, peers, settings, timer, this::leaveOut, this::pause, this::resume);
+        this.writer = new CopyWriter(leaderId, throttle, clock, this::pause, offsets::resetFetchOffset);
+        this.partitions = new CopiedPartitions(settings, throttle, this::awaitReady);
     }
 
     /**
@@ -118,7 +100,7 @@ final class ReplicaFetcher {
         synchronized (this) {
             isNew = !isCopying(partition, leaderEpoch);
             if (!isNew) {
-                changed.add(partition.id());
+                partitions.markChanged(partition.id());
             }
         }
         if (isNew) {
@@ -128,17 +110,15 @@ final class ReplicaFetcher {
     }
 
     synchronized boolean isCopying(Partition partition, int leaderEpoch) {
-        var known = copies.get(partition.id());
-        return known != null && known.partition == partition && known.leaderEpoch == leaderEpoch;
+        return partitions.isCopying(partition, leaderEpoch);
     }
 
     private void start(Copy copy) {
         // Once the copy is shared, another thread may pause it for a reason that needs no new fetch offset.
-        boolean needsOffset = mayLackBeginning(copy.partition);
+        boolean needsOffset = offsets.mayLackBeginning(copy.partition);
         copy.paused = needsOffset;
         synchronized (this) {
-            copies.put(copy.partition.id(), copy);
-            changed.add(copy.partition.id());
+            partitions.add(copy);
             if (retry != null) {
                 // The controller has just elected this leader, so it is probably alive again.
                 retry.cancel();
@@ -146,37 +126,23 @@ final class ReplicaFetcher {
             }
         }
         if (needsOffset) {
-            resetFetchOffset(copy);
+            offsets.resetFetchOffset(copy);
         }
     }
 
-    /**
-     * Whether this log may begin too late, although the leader has its end offset. The log has neither records nor
-     * leader epochs, so the leader cannot compare the two. If it has lost its log in a power loss, it may have written
-     * new records at the earlier offsets.
-     */
-    private boolean mayLackBeginning(Partition partition) {
-        var view = partition.log().view();
-        return view.sizeBytes() == 0
-                && view.logStartOffset() > 0
-                && partition.log().latestEpoch().isEmpty()
-                && !partition.leadership().isr().contains(settings.brokerId());
-    }
-
     synchronized void remove(TopicIdPartition partition) {
-        copies.remove(partition);
-        changed.add(partition);
+        partitions.remove(partition);
     }
 
     /** See {@link ReplicaFetchers#maxLag}. */
     synchronized long maxLag() {
-        return copies.values().stream().mapToLong(Copy::lag).max().orElse(0);
+        return partitions.maxLag();
     }
 
     /** Sends no more requests. */
     synchronized void close() {
         closed = true;
-        copies.clear();
+        partitions.close();
     }
 
     /** Sends a request soon, because the current one lacks a partition. */
@@ -227,17 +193,17 @@ final class ReplicaFetcher {
                 brokerEpoch = settings.brokerEpoch().getAsLong();
                 session.end();
             }
-            var states = lookAtChanged();
-            if (asked.isEmpty()) {
+            var states = partitions.lookAtChanged(session.isNew());
+            if (partitions.isNoneAsked()) {
                 session.end();
                 sleepIfThrottled();
                 return;
             }
             request = request();
-            if (!changed.isEmpty()) {
+            if (partitions.isAnyThrottled()) {
                 // The throttled partitions must not wait for new records of the others.
                 request.maxWaitMs(throttlePauseMs(settings.maxWaitMs()));
-            } else if (!session.isNew() && unsettled.isEmpty()) {
+            } else if (!session.isNew() && partitions.areAllSettled()) {
                 // Without a session, the leader would not end the wait when it deletes records.
                 request.maxWaitMs(settings.quietWaitMs());
             }
@@ -266,75 +232,8 @@ final class ReplicaFetcher {
         }
     }
 
-    /**
-     * The states to tell the leader; empty for a partition that is not copied now. Afterwards only throttled partitions are
-     * marked as changed.
-     */
-    private Map<TopicIdPartition, Optional<FetchPartition>> lookAtChanged() {
-        if (session.isNew()) {
-            asked.clear();
-            changed.addAll(copies.keySet());
-        }
-        var states = new LinkedHashMap<TopicIdPartition, Optional<FetchPartition>>();
-        var throttled = new ArrayList<TopicIdPartition>();
-        for (var id : changed) {
-            var copy = copies.get(id);
-            if (copy != null && !copy.paused && !copy.stalled && !isReady(copy.partition)) {
-                copy.paused = true;
-                awaitReady(copy);
-            }
-            boolean mayCopy = copy != null && !copy.paused && !copy.stalled && !copy.partition.isOffline();
-            boolean isThrottled = mayCopy && isThrottled(copy);
-            if (mayCopy && !isSettled(copy)) {
-                unsettled.add(id);
-            } else {
-                unsettled.remove(id);
-            }
-            if (mayCopy && !isThrottled) {
-                asked.put(Place.of(id), copy);
-                states.put(id, Optional.of(state(copy)));
-            } else {
-                asked.remove(Place.of(id));
-                states.put(id, Optional.empty());
-            }
-            if (isThrottled) {
-                throttled.add(id);
-            }
-        }
-        changed.clear();
-        changed.addAll(throttled);
-        return states;
-    }
-
-    /**
-     * Whether this replica is in sync and all its records are committed, as far as this broker knows. Otherwise, it waits
-     * for something that happens only when it sends a request: the leader lets it join the in-sync replicas, or tells it
-     * a higher high watermark.
-     */
-    private boolean isSettled(Copy copy) {
-        return copy.highWatermark >= copy.partition.log().view().logEndOffset()
-                && copy.partition.leadership().isr().contains(settings.brokerId());
-    }
-
-    private FetchPartition state(Copy copy) {
-        var log = copy.partition.log();
-        return new FetchPartition()
-                .partition(copy.partition.id().partition())
-                .currentLeaderEpoch(copy.leaderEpoch)
-                .fetchOffset(log.view().logEndOffset())
-                .lastFetchedEpoch(log.latestEpoch().orElse(-1))
-                .logStartOffset(log.view().logStartOffset())
-                .partitionMaxBytes(settings.maxPartitionBytes());
-    }
-
-    /** Replicas in sync are never throttled, because producers wait for them. */
-    private boolean isThrottled(Copy copy) {
-        return throttle.delays(copy.partition.name())
-                && !copy.partition.leadership().isr().contains(settings.brokerId());
-    }
-
     private void sleepIfThrottled() {
-        if (!changed.isEmpty() && !sleeping) {
+        if (partitions.isAnyThrottled() && !sleeping) {
             sleeping = true;
             timer.schedule(throttlePauseMs(settings.backoffMs()), this::wakeUp);
         }
@@ -380,7 +279,7 @@ final class ReplicaFetcher {
             for (var topic : response.responses()) {
                 for (var data : topic.partitions()) {
                     // What was asked for: another copy may have taken its place meanwhile, in a new leader epoch.
-                    var copy = asked.get(new Place(topic.topicId(), data.partitionIndex()));
+                    var copy = partitions.askedAt(new Place(topic.topicId(), data.partitionIndex()));
                     if (copy != null && round.add(copy, data)) {
                         Runnable take = () -> writer.take(copy, data, () -> taken(copy, round));
                         parts.add(() -> copy.partition.worker().execute(take));
@@ -409,7 +308,7 @@ final class ReplicaFetcher {
             if (!round.unwritten.remove(copy)) {
                 return;
             }
-            changed.add(copy.partition.id());
+            partitions.markChanged(copy.partition.id());
             wasStalled = copy.stalled;
             copy.stalled = false;
             isLast = round.unwritten.isEmpty();
@@ -440,13 +339,13 @@ final class ReplicaFetcher {
             patience.unwrittenAfter(round.checkAtMs);
             // Also once it is left behind, to learn how long the stall lasts.
             checkWritesAfter(Patience.STALL_MS, round);
-            boolean othersWait = underWay == round && !round.unwritten.containsAll(copies.values());
+            boolean othersWait = underWay == round && !partitions.areAllAmong(round.unwritten);
             if (!othersWait || !held.tryHold(round.sizeBytes)) {
                 return;
             }
             for (var copy : round.unwritten) {
                 copy.stalled = true;
-                changed.add(copy.partition.id());
+                partitions.markChanged(copy.partition.id());
             }
             underWay = null;
         }
@@ -513,12 +412,9 @@ final class ReplicaFetcher {
         timer.schedule(pauseMs, () -> resume(copy));
     }
 
-    /**
-     * Whether a request may name a partition. It must not if this broker cannot store more records, or could not flush
-     * those that it has. Otherwise the leader would count this replica as in sync.
-     */
-    private static boolean isReady(Partition partition) {
-        return !partition.isDiskFull() && !partition.awaitsFlush();
+    /** Leaves a partition out of requests until it is resumed. */
+    private synchronized void leaveOut(Copy copy) {
+        copy.paused = true;
     }
 
     private void awaitReady(Copy copy) {
@@ -526,7 +422,7 @@ final class ReplicaFetcher {
     }
 
     private void resume(Copy copy) {
-        if (!isReady(copy.partition) && copy.isCurrent()) {
+        if (!CopiedPartitions.isReady(copy.partition) && copy.isCurrent()) {
             if (copy.partition.awaitsFlush()) {
                 copy.partition.flushAgain();
             }
@@ -535,95 +431,8 @@ final class ReplicaFetcher {
         }
         synchronized (this) {
             copy.paused = false;
-            changed.add(copy.partition.id());
+            partitions.markChanged(copy.partition.id());
         }
         sendSoon();
-    }
-
-    /**
-     * Finds the offset from which to continue when the leader does not have the fetch offset. Either the leader's log
-     * is shorter, after an unclean election, or this broker was down for so long that the leader has deleted the
-     * records.
-     */
-    private void resetFetchOffset(Copy copy) {
-        synchronized (this) {
-            copy.paused = true;
-        }
-        leaderOffset(copy, LATEST)
-                .thenCombine(leaderOffset(copy, EARLIEST), (end, start) -> {
-                    copy.partition.worker().execute(() -> moveTo(copy, start, end));
-                    return null;
-                })
-                .exceptionally(failure -> {
-                    timer.schedule(settings.backoffMs(), () -> {
-                        if (copy.isCurrent()) {
-                            resetFetchOffset(copy);
-                        }
-                    });
-                    return null;
-                });
-    }
-
-    private void moveTo(Copy copy, long leaderStart, long leaderEnd) {
-        var view = copy.partition.log().view();
-        long end = view.logEndOffset();
-        if (!copy.isCurrent()) {
-            return;
-        }
-        if (leaderEnd < end && leaderEnd > view.logStartOffset()) {
-            LOG.warn(
-                    "Deleting the records of {} from offset {} to {} on this broker, because the leader, broker {}, does"
-                            + " not have them",
-                    copy.partition,
-                    leaderEnd,
-                    end - 1,
-                    leaderId);
-            copy.partition.following().truncateTo(leaderEnd, refusal -> cut(copy, refusal));
-        } else if (leaderEnd < end
-                || leaderStart > end
-                || view.sizeBytes() == 0 && leaderStart < view.logStartOffset()) {
-            // If this log begins where the leader's log ends, or later, a truncation is not enough: this log would then
-            // lack all records that the leader has.
-            LOG.info(
-                    "The log of {} has the offsets from {} to {}, but its leader, broker {}, has only those from {} to {}."
-                            + " The log is emptied and copied again",
-                    copy.partition,
-                    view.logStartOffset(),
-                    end,
-                    leaderId,
-                    leaderStart,
-                    leaderEnd);
-            copy.partition.following().restartAt(leaderStart, refusal -> cut(copy, refusal));
-        } else {
-            resume(copy);
-        }
-    }
-
-    private void cut(Copy copy, String refusal) {
-        if (refusal == null) {
-            resume(copy);
-        } else {
-            pause(copy, refusal);
-        }
-    }
-
-    private CompletionStage<Long> leaderOffset(Copy copy, long timestamp) {
-        var id = copy.partition.id();
-        var asked = new ListOffsetsPartition()
-                .partitionIndex(id.partition())
-                .currentLeaderEpoch(copy.leaderEpoch)
-                .timestamp(timestamp);
-        var request = new ListOffsetsRequest()
-                .replicaId(settings.brokerId())
-                .topics(List.of(new ListOffsetsTopic().name(id.topic()).partitions(List.of(asked))));
-        return peers.<ListOffsetsResponse>send(leaderId, Lane.CONTROL, request, settings.answerMs())
-                .thenApply(response -> {
-                    var answer = response.topics().get(0).partitions().get(0);
-                    if (answer.errorCode() != ErrorCode.NONE.code()) {
-                        throw new IllegalStateException(
-                                ErrorCode.of(answer.errorCode()).toString());
-                    }
-                    return answer.offset();
-                });
     }
 }
