@@ -49,7 +49,7 @@ public final class Following {
         partition.worker().assertOwner();
         int sizeBytes = batches.remaining();
         // Even if a batch is rejected, those before it are staged and must be written.
-        partition.touch();
+        partition.writing().touch();
         var result = stage(batches, leaderEpoch, highWatermark, logStartOffset, nowMs);
         if (result instanceof AppendResult.Rejected rejected) {
             String reason = rejected.error() + (rejected.message() == null ? "" : ", " + rejected.message());

@@ -137,7 +137,7 @@ public final class Moves implements AutoCloseable {
             if (partition == null) {
                 answer.swapped(false);
             } else {
-                partition.swapAtEnd(move, answer);
+                partition.swapping().swapAtEnd(move, answer);
             }
         });
     }

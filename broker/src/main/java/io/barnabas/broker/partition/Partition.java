@@ -15,26 +15,18 @@ import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.AppendResult;
 import io.barnabas.storage.log.LogConfig;
-import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.PartitionLog;
-import io.barnabas.storage.move.Swaps;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.runtime.Clock;
-import io.barnabas.storage.store.GroupCommit;
-import io.barnabas.storage.store.LogMove;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One replica on this broker: its log, its leadership, and the requests that wait for it. Only {@link #worker()}
  * appends and changes the leadership. Any thread may read the leadership and the log's view.
+ *
+ * <p>The work is divided among roles: {@link Leading} and {@link Following} stage records, {@link Writing} writes them,
+ * and {@link Swapping} replaces the log. This class holds what they share, and decides whose turn it is.
  */
 public final class Partition {
-    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
-
-    private static final String DISK_FULL =
-            "The disk of the partition is almost full; the broker takes records again once there is space";
-
     private final TopicIdPartition id;
     private final TopicPartition name;
     private final Worker worker;
@@ -43,31 +35,18 @@ public final class Partition {
     private final Clock clock;
     private final Replication replication;
     private final Waiters waiters = new Waiters();
-    /** Appends that are complete once the high watermark has passed them. */
-    private final PendingAppends uncommitted = new PendingAppends(this);
     /** Appends that are complete once they are written on this broker (acks=1). */
     private final PendingAppends unwritten = new PendingAppends(this);
 
     private final Following following = new Following(this, unwritten);
-    private final PendingDeletions deletions = new PendingDeletions();
+    private final Writing writing = new Writing(this);
+    private final Swapping swapping = new Swapping(this);
+    private final Leading leading;
     private final PageCacheGuess pageCache = new PageCacheGuess();
-    /** Tracks the followers; null unless this broker leads the partition and there are followers. */
-    private volatile Followers followers;
 
     private volatile Leadership leadership = Leadership.NONE;
     private volatile EpochLimit removalLimit = new EpochLimit(-1, RemovalLimit.UNKNOWN);
-    /** See {@link #holdingBack}. */
-    private volatile List<Integer> holdingBack = List.of();
-
     private volatile int minInsyncReplicas;
-    private boolean touched;
-    private int stagedBytes;
-    /** How much of the current drain's staged records has been written. Stays NOT if the write fails. */
-    private Written written = Written.NOT;
-    /** See {@link #awaitsFlush}. */
-    private volatile boolean awaitsFlush;
-    /** The swap to make at the end of the current drain; null if there is none. */
-    private LogSwapOrder swap;
 
     Partition(
             TopicIdPartition id,
@@ -85,6 +64,7 @@ public final class Partition {
         this.clock = clock;
         this.replication = replication;
         this.minInsyncReplicas = minInsyncReplicas;
+        this.leading = new Leading(this, writing, unwritten, replication);
     }
 
     public TopicIdPartition id() {
@@ -101,11 +81,16 @@ public final class Partition {
     }
 
     /**
-     * The log, for reading on any thread; only this class and {@link Following} change it. A move to another log
+     * The log, for reading on any thread; only this class and its roles change it. A move to another log
      * directory replaces it by another object.
      */
     public PartitionLog log() {
         return log;
+    }
+
+    /** Worker only, for {@link Swapping}. */
+    void replaceLog(PartitionLog next) {
+        log = next;
     }
 
     /** Whether reads of older records have to wait for the disk. */
@@ -141,12 +126,12 @@ public final class Partition {
      * was left for that. A follower must not tell the leader that it has them. Any thread.
      */
     public boolean awaitsFlush() {
-        return awaitsFlush;
+        return writing.awaitsFlush();
     }
 
     /** Tries again to make the last records durable. Any thread; {@link #awaitsFlush} has the result later. */
     public void flushAgain() {
-        worker.execute(this::touch);
+        worker.execute(writing::touch);
     }
 
     public Leadership leadership() {
@@ -156,6 +141,18 @@ public final class Partition {
     /** Makes the changes to the log that its leader demands, if that is another broker. */
     public Following following() {
         return following;
+    }
+
+    Leading leading() {
+        return leading;
+    }
+
+    Writing writing() {
+        return writing;
+    }
+
+    Swapping swapping() {
+        return swapping;
     }
 
     /** The requests that wait for new committed records. */
@@ -191,56 +188,7 @@ public final class Partition {
             short transactionVersion,
             long nowMs,
             Completion done) {
-        worker.assertOwner();
-        if (isOffline()) {
-            return rejected(ErrorCode.KAFKA_STORAGE_ERROR);
-        }
-        var leader = leadership;
-        if (!leader.local()) {
-            return rejected(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-        }
-        var refusal = refusalOfNewRecords(leader, origin, allInsync);
-        // A refusal would reach the producer after the responses to its later batches, which may still succeed. By its
-        // next retry, the log would have forgotten the batch (decision 12 of storage).
-        if (refusal != null && !(origin == AppendOrigin.CLIENT && log.isDuplicate(batches))) {
-            return refusal;
-        }
-        int sizeBytes = batches.remaining();
-        AppendResult result;
-        try {
-            result = log.stage(batches, leader.epoch(), origin, verificationGuard, transactionVersion, nowMs);
-        } catch (StorageException e) {
-            return rejected(ErrorCode.KAFKA_STORAGE_ERROR);
-        }
-        if (result instanceof AppendResult.Appended appended) {
-            stagedBytes += sizeBytes;
-            await(appended.lastOffset(), allInsync, done);
-        } else if (result instanceof AppendResult.Duplicate duplicate) {
-            await(duplicate.lastOffset(), allInsync, done);
-        }
-        return result;
-    }
-
-    /** Returns null if this leader takes new records. */
-    private AppendResult refusalOfNewRecords(Leadership leader, AppendOrigin origin, boolean allInsync) {
-        if (allInsync && isrSize(leader) < minInsyncReplicas) {
-            return rejected(ErrorCode.NOT_ENOUGH_REPLICAS);
-        }
-        var reserve = log.directory().reserve();
-        if (origin == AppendOrigin.CLIENT ? reserve.refusesClients() : reserve.refusesAll()) {
-            return new AppendResult.Rejected(
-                    ErrorCode.KAFKA_STORAGE_ERROR,
-                    DISK_FULL,
-                    List.of(),
-                    log.view().logStartOffset());
-        }
-        return null;
-    }
-
-    /** The number of in-sync replicas. {@link #followers} knows a change before it arrives with the metadata. */
-    private int isrSize(Leadership leader) {
-        var known = followers;
-        return known == null ? leader.isr().size() : known.isr().size();
+        return leading.append(batches, origin, allInsync, verificationGuard, transactionVersion, nowMs, done);
     }
 
     /**
@@ -248,8 +196,7 @@ public final class Partition {
      * and the disk has space. Any thread.
      */
     public boolean takesCoordinatorRecords() {
-        var leader = leadership;
-        return !isOffline() && leader.local() && isrSize(leader) >= minInsyncReplicas && !isDiskFull();
+        return leading.takesCoordinatorRecords();
     }
 
     /** Worker only. See {@link ProducerLedger#startVerification}. */
@@ -262,78 +209,13 @@ public final class Partition {
         return new AppendResult.Rejected(error, null, List.of(), log.view().logStartOffset());
     }
 
-    private void await(long lastOffset, boolean allInsync, Completion done) {
-        (allInsync || followers == null ? uncommitted : unwritten).add(lastOffset, done);
-        touch();
-    }
-
     /**
      * Worker only. Waits until all records that the log has now are committed.
      *
      * @param done like that of {@link #append}, but called at once if they are committed already
      */
     public void whenCommitted(Completion done) {
-        worker.assertOwner();
-        var view = log.view();
-        if (view.highWatermark() >= view.logEndOffset()) {
-            done.complete(ErrorCode.NONE);
-        } else {
-            await(view.logEndOffset() - 1, true, done);
-        }
-    }
-
-    /** Worker only. Has the log written and committed at the end of this drain. */
-    void touch() {
-        if (!touched) {
-            touched = true;
-            worker.touch(this);
-        }
-    }
-
-    /** Whether {@link #writeStaged} may wait for an fsync ({@code flush.messages}). */
-    boolean flushesWrites() {
-        return log.config().flushMessages() != Long.MAX_VALUE;
-    }
-
-    /**
-     * Worker only, at the end of a drain. Writes the staged records. An unexpected exception takes the log directory
-     * offline, too, because nobody knows which records it then holds.
-     *
-     * @return whether {@link #addTo} and its commit must come before {@link #commitWritten}
-     */
-    boolean writeStaged() {
-        touched = false;
-        write(() -> {
-            log.writeStaged(clock.nowMs());
-            return log.awaitsJournal() ? Written.BUT_NOT_JOURNALED : Written.WHOLLY;
-        });
-        return written == Written.BUT_NOT_JOURNALED;
-    }
-
-    /** Worker only. Adds the written records to the next fsync of the journal. */
-    void addTo(GroupCommit durable) {
-        if (written == Written.BUT_NOT_JOURNALED) {
-            write(() -> {
-                durable.add(log);
-                return Written.FOR_THE_JOURNAL;
-            });
-        }
-    }
-
-    private interface Write {
-        Written make() throws StorageException;
-    }
-
-    private void write(Write write) {
-        written = Written.NOT;
-        try {
-            written = write.make();
-        } catch (StorageException e) {
-            LOG.debug("Cannot write to {}", this, e);
-        } catch (RuntimeException | Error e) {
-            LOG.error("Records could not be written to {}", this, e);
-            log.directory().fail("Cannot write to " + this, e);
-        }
+        leading.whenCommitted(done);
     }
 
     /**
@@ -342,23 +224,16 @@ public final class Partition {
      * @param durable the log directories whose journaled records are on stable storage
      */
     void commitWritten(Set<LogDirectory> durable) {
-        int newBytes = stagedBytes;
-        stagedBytes = 0;
-        boolean kept =
-                written == Written.WHOLLY || written == Written.FOR_THE_JOURNAL && durable.contains(log.directory());
-        boolean offline = isOffline();
-        boolean flushFailed = !kept && !offline;
-        if (awaitsFlush != flushFailed) {
-            awaitsFlush = flushFailed;
-        }
+        int newBytes = writing.takeStagedBytes();
+        boolean kept = writing.finish(durable);
         if (!leadership.local()) {
             // Appends from before this broker lost the leadership. They end only now, because the log referred to their
             // buffers until it was written.
-            uncommitted.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+            leading.failUncommitted(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         }
-        if (!kept || offline) {
+        if (!kept) {
             unwritten.failAll(ErrorCode.KAFKA_STORAGE_ERROR);
-            uncommitted.failAll(ErrorCode.KAFKA_STORAGE_ERROR);
+            leading.failUncommitted(ErrorCode.KAFKA_STORAGE_ERROR);
             return;
         }
         long end = log.view().logEndOffset();
@@ -369,39 +244,7 @@ public final class Partition {
             return;
         }
         unwritten.completeBelow(end);
-        if (followers == null) {
-            commit(end, newBytes, newBytes);
-        } else {
-            followers.appendedUpTo(end);
-            commit(committedOffset(followers), newBytes, Waiters.ANY_NUMBER);
-        }
-    }
-
-    /**
-     * Advances the high watermark, and completes the appends below it.
-     *
-     * @param writtenBytes how much the log has grown, for the fetches of followers
-     * @param committedBytes how many bytes became readable for consumers
-     */
-    private void commit(long offset, int writtenBytes, int committedBytes) {
-        var before = log.view();
-        boolean advanced = log.advanceHighWatermark(offset);
-        uncommitted.completeBelow(log.view().highWatermark());
-        int newBytes = advanced ? committedBytes : 0;
-        if (writtenBytes > 0 || newBytes > 0) {
-            waiters.advanced(
-                    followers == null ? writtenBytes : 0, newBytes, newStableBytes(newBytes, before, log.view()));
-        }
-        if (writtenBytes > 0 && followers != null) {
-            // Their fetches know of the records now, but are woken later. A follower that is woken for the first
-            // partition of a Produce request would need a second round trip for the others.
-            replication.afterOtherWrites(() -> waiters.advanced(writtenBytes, 0, 0));
-        }
-    }
-
-    private long committedOffset(Followers known) {
-        var view = log.view();
-        return known.committedOffset(view.logEndOffset(), view.highWatermark(), minInsyncReplicas);
+        leading.commitWritten(end, newBytes);
     }
 
     /**
@@ -415,46 +258,7 @@ public final class Partition {
      */
     public ErrorCode followerFetched(
             int follower, long brokerEpoch, int leaderEpoch, long offset, long logStartOffset, long leaderEndOffset) {
-        var known = followers;
-        if (known == null || !known.isReplica(follower)) {
-            return ErrorCode.UNKNOWN_LEADER_EPOCH;
-        }
-        if (known.leaderEpoch() != leaderEpoch) {
-            return ErrorCode.FENCED_LEADER_EPOCH;
-        }
-        if (!known.fetched(follower, brokerEpoch, offset, logStartOffset, leaderEndOffset)) {
-            return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-        }
-        var view = log.view();
-        boolean commits = offset > view.highWatermark() && committedOffset(known) > view.highWatermark();
-        if (commits || deletions.exist() || known.mayJoin(follower, view)) {
-            worker.execute(this::reviewFollowers);
-        }
-        return ErrorCode.NONE;
-    }
-
-    /**
-     * Worker only. Advances the high watermark, and requests a change of the in-sync replicas if some have fallen
-     * behind or caught up. Called when a follower has made progress, and at regular intervals to detect followers that
-     * have failed.
-     */
-    void reviewFollowers() {
-        var known = followers;
-        if (known == null || isOffline()) {
-            return;
-        }
-        commit(committedOffset(known), 0, Waiters.ANY_NUMBER);
-        completeDeletions();
-        var isr = known.wantedIsr(log.view(), minInsyncReplicas);
-        if (isr != null) {
-            LOG.info(
-                    "Asking the controller to change the in-sync replicas of {} from {} to {}",
-                    this,
-                    known.isr(),
-                    isr.stream().map(InSyncReplica::brokerId).toList());
-            known.proposed(isr.stream().map(InSyncReplica::brokerId).toList());
-            replication.changeIsr(this, leadership.epoch(), known.partitionEpoch(), isr);
-        }
+        return leading.followerFetched(follower, brokerEpoch, leaderEpoch, offset, logStartOffset, leaderEndOffset);
     }
 
     /**
@@ -465,52 +269,7 @@ public final class Partition {
      *     request
      */
     public void isrAnswered(int leaderEpoch, List<Integer> isr, int partitionEpoch) {
-        worker.assertOwner();
-        var known = followers;
-        if (known == null || leadership.epoch() != leaderEpoch) {
-            return;
-        }
-        if (isr == null) {
-            known.refused(partitionEpoch);
-        } else {
-            known.update(leadership.replicas(), isr, partitionEpoch);
-        }
-        reviewFollowers();
-    }
-
-    /**
-     * How many bytes became readable for consumers with read_committed. The marker that ends a transaction may make any
-     * number of older bytes readable; then the answer is {@link Waiters#ANY_NUMBER}.
-     */
-    private static int newStableBytes(int newBytes, LogView before, LogView now) {
-        if (now.lastStableOffset() == before.lastStableOffset()) {
-            return 0;
-        }
-        boolean noneOpen =
-                before.lastStableOffset() == before.highWatermark() && now.lastStableOffset() == now.highWatermark();
-        return noneOpen ? newBytes : Waiters.ANY_NUMBER;
-    }
-
-    /** Worker only. Replaces the log by its copy at the end of this drain, when all written records are committed. */
-    void swapAtEnd(LogMove move, Swaps.Answer answer) {
-        worker.assertOwner();
-        swap = new LogSwapOrder(move, answer);
-        worker.runLast(this::swap);
-    }
-
-    private void swap() {
-        var order = swap;
-        swap = null;
-        try {
-            var next = order.move.source() == log ? order.move.swap(clock.nowMs()) : null;
-            if (next != null) {
-                log = next;
-                worker.writesTo(next.directory());
-            }
-            order.answer.swapped(next != null);
-        } catch (StorageException | RuntimeException | Error e) {
-            order.answer.failed(e);
-        }
+        leading.isrAnswered(leaderEpoch, isr, partitionEpoch);
     }
 
     /**
@@ -520,30 +279,7 @@ public final class Partition {
      * @return NONE, or the error if nothing changed
      */
     public ErrorCode deleteRecords(long offset) {
-        worker.assertOwner();
-        if (isOffline()) {
-            return ErrorCode.KAFKA_STORAGE_ERROR;
-        }
-        if (!leadership.local()) {
-            return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-        }
-        if (log.config().compact() && !log.config().delete()) {
-            return ErrorCode.POLICY_VIOLATION;
-        }
-        long highWatermark = log.view().highWatermark();
-        long target = offset == -1 ? highWatermark : offset;
-        if (target < 0 || target > highWatermark) {
-            return ErrorCode.OFFSET_OUT_OF_RANGE;
-        }
-        try {
-            if (log.advanceLogStart(target)) {
-                waiters.logStartMoved();
-                LOG.info("A client deleted the records of {} before offset {}", this, target);
-            }
-            return ErrorCode.NONE;
-        } catch (StorageException e) {
-            return ErrorCode.KAFKA_STORAGE_ERROR;
-        }
+        return leading.deleteRecords(offset);
     }
 
     /**
@@ -552,12 +288,7 @@ public final class Partition {
      * @return whether it has moved
      */
     public boolean prune(long offset) throws StorageException {
-        worker.assertOwner();
-        boolean moved = !isOffline() && leadership.local() && log.advanceLogStart(offset);
-        if (moved) {
-            waiters.logStartMoved();
-        }
-        return moved;
+        return leading.prune(offset);
     }
 
     /** Worker only. Deletes old segments because of the topic's retention, see {@link PartitionLog#deleteSegmentsUpTo}. */
@@ -580,22 +311,12 @@ public final class Partition {
      * the stage itself.
      */
     public void whenDeleted(long offset, CompletableFuture<ErrorCode> deleted) {
-        worker.assertOwner();
-        deletions.add(offset, deleted);
-        completeDeletions();
-    }
-
-    private void completeDeletions() {
-        if (deletions.exist()) {
-            deletions.complete(leadership.local(), lowWatermark());
-        }
+        leading.whenDeleted(offset, deleted);
     }
 
     /** The lowest log start offset of all live replicas, as far as the leader knows. Any thread. */
     public long lowWatermark() {
-        var known = followers;
-        long logStartOffset = log.view().logStartOffset();
-        return known == null ? logStartOffset : known.lowWatermark(logStartOffset);
+        return leading.lowWatermark();
     }
 
     /**
@@ -603,14 +324,12 @@ public final class Partition {
      * the records of earlier leaders. Any thread.
      */
     public boolean isCommitUnknown() {
-        var known = followers;
-        return known != null && known.isCommitUnknown(log.view().highWatermark());
+        return leading.isCommitUnknown();
     }
 
     /** Whether this broker is the leader, and the other broker is in sync. Any thread. */
     public boolean isInSync(int broker) {
-        var known = followers;
-        return known != null && known.isr().contains(broker);
+        return leading.isInSync(broker);
     }
 
     /**
@@ -618,8 +337,7 @@ public final class Partition {
      * log first. Any thread.
      */
     public List<Integer> followersHaving(long offset) {
-        var known = followers;
-        return known == null ? List.of() : known.having(offset);
+        return leading.followersHaving(offset);
     }
 
     /**
@@ -627,8 +345,7 @@ public final class Partition {
      * −1. Any thread.
      */
     public long copiedBy(int follower, int leaderEpoch) {
-        var known = followers;
-        return known == null || known.leaderEpoch() != leaderEpoch ? -1 : known.logEndOffset(follower);
+        return leading.copiedBy(follower, leaderEpoch);
     }
 
     /** Which tombstones and markers compaction may remove from this replica. Any thread. */
@@ -653,17 +370,17 @@ public final class Partition {
 
     /** If this broker leads: the followers for which its last compaction had to keep tombstones or markers. Any thread. */
     public List<Integer> holdingBack() {
-        return followers == null ? List.of() : holdingBack;
+        return leading.holdingBack();
     }
 
     /** Any thread. */
     public void holdingBack(List<Integer> brokers) {
-        holdingBack = brokers;
+        leading.holdingBack(brokers);
     }
 
     /** How many replicas are in sync, as far as this broker knows. Any thread. */
     public int insyncReplicas() {
-        return isrSize(leadership);
+        return leading.isrSize(leadership);
     }
 
     /** {@code min.insync.replicas}, but not more than there are replicas. Any thread. */
@@ -686,26 +403,9 @@ public final class Partition {
         if (next.epoch() != before.epoch()) {
             following.forgetLeaderOffsets();
         }
-        takeFollowers(next, newLeaderEpoch);
-        if (next.local()) {
-            commit(followers == null ? log.view().logEndOffset() : committedOffset(followers), 0, Waiters.ANY_NUMBER);
-        } else if (before.local()) {
-            // Lets commitWritten() end the waiting appends.
-            touch();
-        }
-        completeDeletions();
+        leading.leadershipChanged(before, next, newLeaderEpoch);
         waiters.leadershipChanged();
         return newLeaderEpoch;
-    }
-
-    private void takeFollowers(Leadership next, boolean newLeaderEpoch) {
-        if (!next.local() || !next.isReplicated()) {
-            followers = null;
-        } else if (newLeaderEpoch || followers == null) {
-            followers = new Followers(next, log.view().logEndOffset(), replication, clock);
-        } else {
-            followers.update(next.replicas(), next.isr(), next.partitionEpoch());
-        }
     }
 
     /** Worker only. */
@@ -720,14 +420,5 @@ public final class Partition {
         return name.toString();
     }
 
-    private enum Written {
-        NOT,
-        BUT_NOT_JOURNALED,
-        FOR_THE_JOURNAL,
-        WHOLLY
-    }
-
     private record EpochLimit(int leaderEpoch, RemovalLimit limit) {}
-
-    private record LogSwapOrder(LogMove move, Swaps.Answer answer) {}
 }

@@ -261,7 +261,7 @@ public final class Partitions {
     public void reviewFollowers() {
         for (var partition : online.values()) {
             if (partition.leadership().local() && partition.leadership().isReplicated()) {
-                partition.worker().execute(partition::reviewFollowers);
+                partition.worker().execute(partition.leading()::reviewFollowers);
             }
         }
     }

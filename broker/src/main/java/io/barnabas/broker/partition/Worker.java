@@ -114,7 +114,7 @@ public final class Worker implements Executor {
 
     private boolean mustWait() {
         for (int i = 0; i < touched.size(); i++) {
-            if (touched.get(i).flushesWrites()) {
+            if (touched.get(i).writing().flushesWrites()) {
                 return true;
             }
         }
@@ -143,7 +143,7 @@ public final class Worker implements Executor {
      */
     private boolean write(Partition partition) {
         try {
-            if (partition.writeStaged()) {
+            if (partition.writing().writeStaged()) {
                 return true;
             }
             partition.commitWritten(Set.of());
@@ -156,7 +156,7 @@ public final class Worker implements Executor {
     /** Called by the lane for a worker that waits for the journal. */
     void addTo(GroupCommit commit) {
         owner = Thread.currentThread();
-        forEachTouched(partition -> partition.addTo(commit));
+        forEachTouched(partition -> partition.writing().addTo(commit));
         owner = null;
     }
 
