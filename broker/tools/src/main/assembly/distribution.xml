@@ -25,29 +25,14 @@
     <fileSet>
       <directory>${project.basedir}/../../docs</directory>
       <outputDirectory>docs</outputDirectory>
-      <!-- The other pages are about the source tree. -->
-      <includes>
-        <include>CHANGELOG.md</include>
-        <include>compatibility.md</include>
-        <include>configuration.md</include>
-        <include>adopt.md</include>
-        <include>auto-balance.md</include>
-        <include>cluster.md</include>
-        <include>disks.md</include>
-        <include>full-disk.md</include>
-        <include>kubernetes.md</include>
-        <include>metrics.md</include>
-        <include>migration.md</include>
-        <include>operations.md</include>
-        <include>performance.md</include>
-        <include>recovery.md</include>
-        <include>share-groups.md</include>
-        <include>security.md</include>
-        <include>streams-groups.md</include>
-        <include>tools.md</include>
-        <include>web-page.md</include>
-        <include>images/web-page*.png</include>
-      </includes>
+      <!-- These are about the source tree. SECURITY.md is security.md where file names ignore case. -->
+      <excludes>
+        <exclude>internals/**</exclude>
+        <exclude>architecture.md</exclude>
+        <exclude>CONTRIBUTING.md</exclude>
+        <exclude>known-faults.md</exclude>
+        <exclude>SECURITY.md</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/../..</directory>

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * Compares the table of APIs in docs/compatibility.md with the APIs that a broker advertises. Run with
+ * Compares the table of APIs in docs/reference/compatibility.md with the APIs that a broker advertises. Run with
  * -Ddocs.write=true to update the table.
  */
 class CompatibilityDocIT {
-    private static final Path FILE = Path.of("../docs/compatibility.md");
+    private static final Path FILE = Path.of("../docs/reference/compatibility.md");
     private static final String START = "<!-- apis -->\n";
     private static final String END = "<!-- /apis -->";
 
@@ -38,7 +38,10 @@ class CompatibilityDocIT {
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(FILE, expected);
         }
-        assertEquals(expected, Files.readString(FILE), "docs/compatibility.md is stale: run with -Ddocs.write=true");
+        assertEquals(
+                expected,
+                Files.readString(FILE),
+                "docs/reference/compatibility.md is stale: run with -Ddocs.write=true");
     }
 
     private String table() throws Exception {

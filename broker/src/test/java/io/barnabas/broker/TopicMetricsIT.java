@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Checks that each topic counter in docs/metrics.md counts something, except those of replication. */
+/** Checks that each topic counter in docs/reference/metrics.md counts something, except those of replication. */
 class TopicMetricsIT {
     private static final String PREFIX = "kafka_server_brokertopicmetrics_";
     private static final int CRC_AT = 17;
@@ -69,7 +69,7 @@ class TopicMetricsIT {
     }
 
     private static List<String> documented() throws Exception {
-        var text = Files.readString(Path.of("..", "docs", "metrics.md"));
+        var text = Files.readString(Path.of("..", "docs", "reference", "metrics.md"));
         int start = text.indexOf("`" + PREFIX + "`");
         return Pattern.compile("`([a-z]+_total)`")
                 .matcher(text.substring(start, text.indexOf("\n## ", start)))

@@ -13,10 +13,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Checks the tables in docs/configuration.md. Run with -Ddocs.write=true to update them. */
+/** Checks the tables in docs/reference/configuration.md. Run with -Ddocs.write=true to update them. */
 class ConfigurationDocTest {
 
-    private static final Path FILE = Path.of("../docs/configuration.md");
+    private static final Path FILE = Path.of("../docs/reference/configuration.md");
 
     /** The keys without effect. A name that ends with * stands for all keys that begin like it. */
     private static final List<Subject> IDLE = List.of(
@@ -67,7 +67,10 @@ class ConfigurationDocTest {
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(FILE, expected);
         }
-        assertEquals(expected, Files.readString(FILE), "docs/configuration.md is stale: run with -Ddocs.write=true");
+        assertEquals(
+                expected,
+                Files.readString(FILE),
+                "docs/reference/configuration.md is stale: run with -Ddocs.write=true");
     }
 
     private static String effective() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Checks that the tests that docs/known-faults.md names exist. */
+/** Checks that the tests that regression-tests.md names exist. */
 class KnownFaultsDocTest {
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
     private static final List<String> MODULES =
@@ -18,7 +18,7 @@ class KnownFaultsDocTest {
 
     @Test
     void theTestsExist() throws IOException {
-        var named = TEST.matcher(Files.readString(Path.of("../docs/known-faults.md")));
+        var named = TEST.matcher(Files.readString(Path.of("regression-tests.md")));
         int count = 0;
         while (named.find()) {
             var source = Files.readString(source(named.group(1)));

@@ -14,7 +14,7 @@ import io.barnabas.storage.testing.Wait;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** One shell that runs the {@code sh} blocks of docs/migration.md in order, each when the test says so. */
+/** One shell that runs the {@code sh} blocks of docs/guides/migrate.md in order, each when the test says so. */
 final class Guide implements AutoCloseable {
     /** For anything that reads or writes all records. */
     static final Duration PATIENCE = Duration.ofMinutes(20);
@@ -29,7 +29,7 @@ final class Guide implements AutoCloseable {
     /** @param localize replaces what the reader would replace */
     Guide(Path folder, UnaryOperator<String> localize) throws IOException {
         this.folder = folder;
-        blocks = BLOCK.matcher(Files.readString(Build.SOURCES.resolve("docs/migration.md")))
+        blocks = BLOCK.matcher(Files.readString(Build.SOURCES.resolve("docs/guides/migrate.md")))
                 .results()
                 .map(block -> localize.apply(block.group(1)))
                 .toList();

@@ -31,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Runs docs/migration.md with {@code bin/barnabas}, between two secured clusters of three nodes. Meanwhile a producer,
+ * Runs docs/guides/migrate.md with {@code bin/barnabas}, between two secured clusters of three nodes. Meanwhile a producer,
  * Kafka Streams and librdkafka use the source, and a node of each cluster is killed.
  */
 @Tag("long")

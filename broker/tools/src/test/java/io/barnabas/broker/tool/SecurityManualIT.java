@@ -35,11 +35,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Types the commands of docs/security.md into a shell. Only the ports differ. */
+/** Types the commands of docs/guides/secure.md into a shell. Only the ports differ. */
 @Tag("slow")
 @Timeout(1_200)
 class SecurityManualIT {
-    private static final Path MANUAL = Path.of("../../docs/security.md");
+    private static final Path MANUAL = Path.of("../../docs/guides/secure.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final String ROLLING = "\n## Securing a running cluster\n";
     private static final Duration PATIENCE = Duration.ofMinutes(6);
