@@ -36,7 +36,7 @@ final class AclCommands {
             new Command(
                     "acl allow",
                     RULE,
-                    "Grants rights, such as: alice consumer 'topic:shop-*' group:billing, or bob read,describe-configs topic:a",
+                    "Grants permissions, such as: alice consumer 'topic:shop-*' group:billing, or bob read,describe-configs topic:a",
                     AclCommands::hostOption,
                     call -> add(call, Permission.ALLOW)),
             new Command(

@@ -96,7 +96,7 @@ public final class Commands {
             var options =
                     parser.parse(arguments.subList(nameWords, arguments.size()).toArray(String[]::new));
             if (options.has(Call.HELP)) {
-                streams.out().println("usage: barnabas " + usage(command) + "\n\n" + command.summary() + "\n");
+                streams.out().println(introduction(command));
                 Help.print(parser, streams.out());
                 return 0;
             }
@@ -161,6 +161,11 @@ public final class Commands {
             throw new IllegalArgumentException("\"" + words.get(expected.length) + "\" is one word too many.");
         }
         return words;
+    }
+
+    /** The help of a command, without its options. */
+    static String introduction(Command command) {
+        return "usage: barnabas " + usage(command) + "\n\n" + command.summary() + "\n";
     }
 
     private static String usage(Command command) {

@@ -33,7 +33,7 @@ final class ConfigCommands {
             new Command(
                     "config show",
                     "TYPE NAME",
-                    "Shows settings that are not the default. TYPE is topic, broker or group. The broker \"default\" stands "
+                    "Shows configs that are not the default. TYPE is topic, broker or group. The broker \"default\" stands "
                             + "for all of them.",
                     parser -> {
                         Call.json(parser);
@@ -43,13 +43,13 @@ final class ConfigCommands {
             new Command(
                     "config set",
                     "TYPE NAME KEY=VALUE...",
-                    "Changes settings of a topic, broker or group.",
+                    "Changes configs of a topic, broker or group.",
                     parser -> {},
                     ConfigCommands::set),
             new Command(
                     "config unset",
                     "TYPE NAME KEY...",
-                    "Resets settings of a topic, broker or group to their defaults.",
+                    "Resets configs of a topic, broker or group to their defaults.",
                     parser -> {},
                     ConfigCommands::unset));
 

@@ -40,7 +40,7 @@ final class GroupCommands {
             new Command(
                     "group reset",
                     "GROUP TOPIC...",
-                    "Moves a group without members to another position in topics.",
+                    "Resets the offsets of a group without members.",
                     GroupCommands::resetOptions,
                     GroupCommands::reset),
             new Command(

@@ -16,7 +16,7 @@ final class MirrorCheckCommands {
     static final List<Command> MIRROR = List.of(new Command(
             "mirror verify",
             "",
-            "Compares the copy with the source, and names the first difference.",
+            "Compares the copy with the source, and names the first difference. The exit code is 2 if there is one.",
             parser -> {
                 parser.accepts(FULL, "compares all records, not only samples");
                 MirrorCall.declareTopics(parser);
@@ -27,7 +27,7 @@ final class MirrorCheckCommands {
     static final List<Command> ASSESS = List.of(new Command(
             "assess",
             "",
-            "Reads a running Kafka cluster, and says whether it can move to Barnabas.",
+            "Reads a running Kafka cluster, and says whether it can migrate to Barnabas. The exit code is 2 if not.",
             parser -> {
                 MirrorCall.declareFrom(parser);
                 MirrorCall.declareTopics(parser);

@@ -32,7 +32,7 @@ final class MirrorCommands {
             new Command(
                     "mirror start",
                     "",
-                    "Begins to copy a running cluster with the same offsets, or changes how it is copied.",
+                    "Begins a migration: copies a running cluster with the same offsets. Run it again to change how.",
                     MirrorCommands::startOptions,
                     MirrorCommands::start),
             new Command(
@@ -44,7 +44,7 @@ final class MirrorCommands {
             new Command(
                     "mirror status",
                     "",
-                    "Shows the lag and the time left. Its exit code is 2 if a topic has stopped or has late writes.",
+                    "Shows the lag and the time left. Its exit code is 2 if a topic has stopped, or was written at the source after its cut-over.",
                     MirrorCommands::statusOptions,
                     MirrorCommands::status));
 
@@ -80,12 +80,14 @@ final class MirrorCommands {
         MirrorCall.declare(parser);
         MirrorCall.declareTopics(parser);
         MirrorCall.declareYes(parser);
-        parser.accepts(RATE, "bytes per second for all brokers together, such as 50M; 0 for no limit, as at first")
+        parser.accepts(
+                        RATE,
+                        "the throttle: bytes per second for all brokers together, such as 50M; 0 for no limit, as at first")
                 .withRequiredArg()
                 .describedAs("BYTES");
         parser.accepts(
                         REPLICAS,
-                        "replicas of new copies; if not given, as at the source, or our default if that is more")
+                        "the replication factor of new copies; if not given, as at the source, or our default if that is more")
                 .withRequiredArg()
                 .describedAs("N");
         declareFromOffset(parser);

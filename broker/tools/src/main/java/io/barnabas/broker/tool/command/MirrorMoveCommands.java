@@ -33,7 +33,7 @@ final class MirrorMoveCommands {
             new Command(
                     "mirror cancel",
                     "",
-                    "Lifts the fence that an unfinished cut-over has left at the source.",
+                    "Lifts the write block that an unfinished cut-over has left at the source.",
                     MirrorMoveCommands::commonOptions,
                     call -> run(
                             call, mirror -> new Cancel(mirror.migration()).run(mirror.topics(), mirror.isConfirmed()))),
@@ -72,14 +72,14 @@ final class MirrorMoveCommands {
 
     private static void cutOverOptions(OptionParser parser) {
         waitingOptions(parser);
-        parser.accepts(FENCE, "keeps producers from the topics at the source, with an ACL")
+        parser.accepts(FENCE, "blocks writes to the topics at the source, with an ACL that denies them")
                 .withRequiredArg()
                 .describedAs("acl");
         parser.accepts(WRITERS_STOPPED, "changes nothing at the source; you stop the applications when it asks");
         parser.accepts(FORCE, "moves the copy as it is, because the source is lost; records may be missing");
         parser.accepts(
                 PRODUCERS_RESTARTED, "confirms that this cluster's producers have restarted since the mirror began");
-        parser.accepts(ALLOW_EVERYONE, "the source's allow.everyone.if.no.acl.found, if the fence asks for it")
+        parser.accepts(ALLOW_EVERYONE, "the source's allow.everyone.if.no.acl.found, if the cut-over asks for it")
                 .withRequiredArg()
                 .describedAs("true|false");
         parser.accepts(KEEP_OFFSETS, "a group that has read further here goes on from there; can be repeated")

@@ -41,7 +41,7 @@ final class TopicCommands {
             new Command(
                     "topic describe",
                     "TOPIC",
-                    "Shows the partitions of a topic, with their brokers and offsets.",
+                    "Shows the partitions of a topic, with their leaders, replicas, ISR and offsets.",
                     Call::json,
                     TopicCommands::describe),
             new Command(
@@ -55,7 +55,7 @@ final class TopicCommands {
             new Command(
                     "topic replicate",
                     "[TOPIC...]",
-                    "Plans or changes the number of replicas of topics.",
+                    "Plans or changes the replication factor of topics.",
                     TopicCommands::replicateOptions,
                     TopicCommands::replicate),
             new Command(
@@ -179,10 +179,10 @@ final class TopicCommands {
                 .describedAs("N");
         parser.acceptsAll(
                         List.of(REPLICAS, KAFKAS_NAME_FOR_REPLICAS),
-                        "how many replicas of each; default.replication.factor of the cluster if not given")
+                        "the replication factor; default.replication.factor of the cluster if not given")
                 .withRequiredArg()
                 .describedAs("N");
-        parser.accepts(CONFIG, "a setting of the topic; may be given several times")
+        parser.accepts(CONFIG, "a config of the topic; may be given several times")
                 .withRequiredArg()
                 .describedAs("KEY=VALUE");
         parser.accepts(IF_NOT_EXISTS, "ignores topics that exist already");
@@ -231,11 +231,11 @@ final class TopicCommands {
     }
 
     private static void replicateOptions(OptionParser parser) {
-        parser.acceptsAll(List.of(REPLICAS, KAFKAS_NAME_FOR_REPLICAS), "how many replicas each partition gets")
+        parser.acceptsAll(List.of(REPLICAS, KAFKAS_NAME_FOR_REPLICAS), "the new replication factor")
                 .withRequiredArg()
                 .describedAs("N");
         parser.accepts(ALL_TOPICS, "all topics, also the internal ones");
-        parser.accepts(RATE, "how much each broker may copy in a second, such as 500K; 50M if not given")
+        parser.accepts(RATE, "the throttle: how much each broker may copy in a second, such as 500K; 50M if not given")
                 .withRequiredArg()
                 .describedAs("BYTES");
         parser.accepts(YES, "carries out the plan, which is otherwise only shown");

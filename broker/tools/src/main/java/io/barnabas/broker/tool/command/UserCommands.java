@@ -35,7 +35,7 @@ final class UserCommands {
             new Command(
                     "user add",
                     "USER",
-                    "Creates a user that logs in with SCRAM. It has no rights until \"barnabas acl allow\" grants some.",
+                    "Creates a user that authenticates with SCRAM. It has no permissions until \"barnabas acl allow\" grants some.",
                     parser -> {
                         passwordOptions(parser);
                         parser.accepts(MECHANISM, "SCRAM-SHA-256 or SCRAM-SHA-512; both if not given")
@@ -52,7 +52,7 @@ final class UserCommands {
             new Command(
                     "user remove",
                     "USER",
-                    "Removes the password of a user. Its open connections go on, with the rights that it still has.",
+                    "Removes the password of a user. Its open connections go on, with the permissions that it still has.",
                     parser -> parser.accepts(WITH_ACLS, "also removes its ACLs"),
                     UserCommands::remove));
 

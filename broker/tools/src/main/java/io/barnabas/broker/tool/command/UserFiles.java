@@ -28,7 +28,7 @@ final class UserFiles implements AutoCloseable {
     static void declare(OptionParser parser) {
         parser.accepts(
                         JAVA,
-                        "writes a client file for Java and --command-config, or puts the login into an existing one")
+                        "writes a client file for Java and --command-config, or puts the credentials into an existing one")
                 .withRequiredArg()
                 .describedAs("FILE");
         parser.accepts(LIBRDKAFKA, "writes a client file for librdkafka and kcat -F")

@@ -56,7 +56,7 @@ final class AclOptions {
                 "TYPE",
                 "literal (the default) or prefixed; for --list and --remove also any or match");
         takes(parser, "operation", "NAME", "such as Read, Write or DescribeConfigs; All if not given");
-        takes(parser, "allow-principal", "TYPE:NAME", "who gets the right; User:* stands for everybody");
+        takes(parser, "allow-principal", "TYPE:NAME", "who gets the permission; User:* stands for everybody");
         takes(parser, "deny-principal", "TYPE:NAME", "who is refused, whatever other ACLs allow");
         takes(parser, "allow-host", "ADDRESS", "from where --allow-principal counts; '*' if not given");
         takes(parser, "deny-host", "ADDRESS", "from where --deny-principal counts; '*' if not given");
