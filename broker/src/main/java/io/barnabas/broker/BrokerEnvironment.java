@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -34,6 +35,9 @@ public interface BrokerEnvironment extends AutoCloseable {
 
     /** Creates threads for other work that may wait for a disk. */
     Threads threads();
+
+    /** Runs the work on the regular expressions of clients. */
+    PatternQueue patterns();
 
     Timer timer();
 

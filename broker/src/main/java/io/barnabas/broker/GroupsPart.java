@@ -3,7 +3,9 @@ package io.barnabas.broker;
 import java.util.List;
 
 import io.barnabas.broker.controlplane.channel.AutoTopics;
+import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.RegexSubscriptions;
 import io.barnabas.broker.groups.TransactionalCommits;
 import io.barnabas.broker.groupview.GroupFamilies;
 import io.barnabas.broker.groupview.Lags;
@@ -19,6 +21,7 @@ final class GroupsPart {
     private final BrokerContext context;
     private final ReplicasPart replicas;
     private final GroupCoordinator coordinator;
+    private final RegexSubscriptions regexes;
     private final ShareStates shareStates;
     private final ShareGroupsPart shareGroups;
 
@@ -35,6 +38,8 @@ final class GroupsPart {
                 environment.timer(),
                 environment.clock(),
                 environment::newId);
+        regexes = new RegexSubscriptions(coordinator, environment.patterns());
+        coordinator.onEffect(RegexesWanted.class, regexes::resolve);
         shareGroups = new ShareGroupsPart(context, replicas, coordinator, shareStates);
     }
 
@@ -48,7 +53,7 @@ final class GroupsPart {
 
     List<Handler<?>> handlers(PartitionVerifier verifier, AutoTopics autoTopics) {
         var commits = new TransactionalCommits(coordinator, replicas.partitions(), verifier);
-        return GroupHandlers.all(coordinator, replicas.cluster(), autoTopics, commits);
+        return GroupHandlers.all(coordinator, replicas.cluster(), autoTopics, commits, regexes);
     }
 
     void registerMetrics() {

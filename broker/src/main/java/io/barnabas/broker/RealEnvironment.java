@@ -22,6 +22,8 @@ import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.peer.PeerConnections;
 import io.barnabas.broker.network.peer.PeerSettings;
 import io.barnabas.broker.network.peer.SourceConnections;
+import io.barnabas.broker.pattern.PatternQueue;
+import io.barnabas.broker.pattern.PatternThread;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
 import io.barnabas.broker.request.FailureLog;
@@ -50,6 +52,8 @@ final class RealEnvironment implements BrokerEnvironment {
     private final Disk disk = new RealDisk();
     private final WheelTimer timer = new WheelTimer();
     private final StartedParts diskThreads = new StartedParts();
+    private final PatternQueue patterns =
+            new PatternQueue(diskThreads.add(new PatternThread()), Clock.SYSTEM::nanoTime);
     private final Executor readThreads;
     private final IoThreads ioThreads;
     private final LoopProbe probe;
@@ -113,6 +117,11 @@ final class RealEnvironment implements BrokerEnvironment {
     @Override
     public Threads threads() {
         return DaemonThreads::new;
+    }
+
+    @Override
+    public PatternQueue patterns() {
+        return patterns;
     }
 
     @Override

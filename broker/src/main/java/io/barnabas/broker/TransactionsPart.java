@@ -76,6 +76,7 @@ final class TransactionsPart {
                 groups,
                 replicas.cluster(),
                 maxTimeoutMs,
+                context.environment().patterns(),
                 context.environment().clock());
     }
 

@@ -145,7 +145,7 @@ class BrokerArchitectureTest {
      *   <li>{@code format}: creates the ids of new log directories, before the broker starts
      *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code ExchangeThreads}, {@code
      *       LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
-     *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code IoLoop}, {@code StallWatch}, {@code HostNames}: a
+     *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code PatternThread}, {@code IoLoop}, {@code StallWatch}, {@code HostNames}: a
      *       simulation replaces them
      *   <li>{@code TlsThreads}, {@code HostLookups}, {@code SystemNames}: a simulation has no TLS, and no limits for
      *       host names
@@ -164,7 +164,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|HostNames|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|HostNames|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

@@ -147,7 +147,7 @@ public final class ClientMetrics {
         if (known != null && known.isFrom(current)) {
             return known;
         }
-        var fresh = new ClientInstance(id, current, current.of(ClientIdentity.of(id, context)), now);
+        var fresh = new ClientInstance(id, current, current.of(ClientIdentity.of(id, context), clock::nanoTime), now);
         instances.put(id, fresh);
         var connection = context.connection();
         connection.thread().execute(() -> connection.whenClosed(instances, () -> instances.forget(id)));

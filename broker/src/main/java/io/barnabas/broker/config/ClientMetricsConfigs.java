@@ -74,7 +74,8 @@ public final class ClientMetricsConfigs {
 
     private static boolean compiles(String regex) {
         try {
-            Pattern.compile(regex);
+            // For a plain text, the JDK builds a search table in quadratic time. The empty alternative prevents that.
+            Pattern.compile("|" + regex);
             return true;
         } catch (PatternSyntaxException e) {
             return false;

@@ -102,7 +102,6 @@ public final class GroupCoordinator {
         var groupConfig = configOf(config);
         var metadata = new GroupMetadata(nodeConfig);
         var consumerConfig = consumerConfigOf(config, metadata);
-        var patterns = new Re2Patterns();
         var totals = new GroupTotals();
         var rebalances = new RebalanceLog();
         int configuredPartitions = config.intValue("offsets.topic.num.partitions");
@@ -112,12 +111,7 @@ public final class GroupCoordinator {
         var host = new ShardHost<>(
                 TOPIC,
                 () -> new GroupShard(
-                        groupConfig,
-                        consumerConfig,
-                        metadata::topics,
-                        patterns,
-                        () -> memberId(ids.get()),
-                        plugs.protocols()),
+                        groupConfig, consumerConfig, metadata::topics, () -> memberId(ids.get()), plugs.protocols()),
                 LoggedRecords::read,
                 partitions,
                 readers,

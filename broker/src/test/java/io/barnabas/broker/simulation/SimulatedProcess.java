@@ -17,6 +17,7 @@ import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.job.Jobs;
 import io.barnabas.broker.network.SimulatedListener;
+import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -38,6 +39,7 @@ final class SimulatedProcess implements BrokerEnvironment {
     private static final int PORT = 9092;
     private static final String HOST = "broker";
 
+    private final PatternQueue patterns = new PatternQueue(this::soon, () -> clock().nanoTime());
     private final SimulatedNetwork network;
     private final EventQueue events;
     private final int nodeId;
@@ -182,6 +184,11 @@ final class SimulatedProcess implements BrokerEnvironment {
     @Override
     public Executor readThreads() {
         return task -> soon(maxDiskNs, task);
+    }
+
+    @Override
+    public PatternQueue patterns() {
+        return patterns;
     }
 
     @Override

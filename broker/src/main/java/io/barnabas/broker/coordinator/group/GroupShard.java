@@ -31,7 +31,6 @@ import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.group.topics.TopicHashes;
-import io.barnabas.broker.coordinator.group.topics.TopicPatterns;
 import io.barnabas.broker.coordinator.group.topics.Topics;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -91,12 +90,8 @@ public final class GroupShard implements Shard {
      * @param uuids random UUIDs in their usual text form, for member ids
      */
     public GroupShard(
-            GroupConfig config,
-            ConsumerGroupConfig consumerConfig,
-            Supplier<Topics> topics,
-            TopicPatterns patterns,
-            Supplier<String> uuids) {
-        this(config, consumerConfig, topics, patterns, uuids, List.of());
+            GroupConfig config, ConsumerGroupConfig consumerConfig, Supplier<Topics> topics, Supplier<String> uuids) {
+        this(config, consumerConfig, topics, uuids, List.of());
     }
 
     /** @param further creates the protocols of further kinds of groups */
@@ -104,7 +99,6 @@ public final class GroupShard implements Shard {
             GroupConfig config,
             ConsumerGroupConfig consumerConfig,
             Supplier<Topics> topics,
-            TopicPatterns patterns,
             Supplier<String> uuids,
             List<Function<ShardParts, GroupProtocol>> further) {
         this.config = config;
@@ -113,7 +107,7 @@ public final class GroupShard implements Shard {
         var parts = new ShardParts(config, groups, deadlines, counts, topics, new TopicHashes(), uuids, this::write);
         this.removals = new GroupDeletion(parts, store, protocols);
         this.classic = new ClassicProtocol(parts);
-        this.consumer = new ConsumerProtocol(parts, consumerConfig, patterns, classic.rebalance());
+        this.consumer = new ConsumerProtocol(parts, consumerConfig, classic.rebalance());
         protocols.add(classic);
         protocols.add(consumer);
         further.forEach(factory -> protocols.add(factory.apply(parts)));
@@ -266,9 +260,10 @@ public final class GroupShard implements Shard {
     }
 
     /** Handles a ConsumerGroupHeartbeat. Precondition: the request passed {@link #check}. */
-    public Decision heartbeat(Moment now, Caller caller, ConsumerGroupHeartbeatRequest request, Pending pending) {
+    public Decision heartbeat(
+            Moment now, Caller caller, ConsumerGroupHeartbeatRequest request, String regexFlaw, Pending pending) {
         var builder = new DecisionBuilder(now);
-        consumer.heartbeat(caller, request, pending, builder);
+        consumer.heartbeat(caller, request, regexFlaw, pending, builder);
         return builder.decision();
     }
 

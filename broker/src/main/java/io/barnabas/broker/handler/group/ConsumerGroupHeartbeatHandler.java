@@ -5,7 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.GroupShard;
+import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.RegexSubscriptions;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -25,8 +27,10 @@ import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
  */
 final class ConsumerGroupHeartbeatHandler implements Handler<ConsumerGroupHeartbeatRequest> {
     private final GroupCoordinator coordinator;
+    private final RegexSubscriptions regexes;
 
-    ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator) {
+    ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator, RegexSubscriptions regexes) {
+        this.regexes = regexes;
         this.coordinator = coordinator;
     }
 
@@ -64,12 +68,23 @@ final class ConsumerGroupHeartbeatHandler implements Handler<ConsumerGroupHeartb
         }
         var caller = GroupHandlers.caller(context);
         var refusal = GroupShard.check(coordinator.consumerConfig(), caller, request);
-        return refusal.isPresent()
-                ? CompletableFuture.completedFuture(refusal.get())
-                : coordinator.ask(
-                        request.groupId(),
-                        (shard, now, pending) -> shard.heartbeat(now, caller, request, pending),
-                        error -> failure(context, request, error));
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(refusal.get());
+        }
+        var regex = request.subscribedTopicRegex();
+        return regex == null || regex.isEmpty() || request.memberEpoch() < 0
+                ? ask(context, caller, request, null)
+                : regexes.flaw(request.groupId(), regex, caller)
+                        .thenCompose(flaw -> ask(context, caller, request, flaw.orElse(null)));
+    }
+
+    /** The shard reports a flaw of the regular expression, because Kafka's errors for the member come first. */
+    private CompletionStage<ConsumerGroupHeartbeatResponse> ask(
+            RequestContext context, Caller caller, ConsumerGroupHeartbeatRequest request, String regexFlaw) {
+        return coordinator.ask(
+                request.groupId(),
+                (shard, now, pending) -> shard.heartbeat(now, caller, request, regexFlaw, pending),
+                error -> failure(context, request, error));
     }
 
     @Override

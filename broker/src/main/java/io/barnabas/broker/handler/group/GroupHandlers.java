@@ -10,6 +10,7 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.RegexSubscriptions;
 import io.barnabas.broker.groups.TransactionalCommits;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.RequestContext;
@@ -23,7 +24,11 @@ public final class GroupHandlers {
     private GroupHandlers() {}
 
     public static List<Handler<?>> all(
-            GroupCoordinator coordinator, Cluster cluster, AutoTopics autoTopics, TransactionalCommits commits) {
+            GroupCoordinator coordinator,
+            Cluster cluster,
+            AutoTopics autoTopics,
+            TransactionalCommits commits,
+            RegexSubscriptions regexes) {
         return List.of(
                 new FindCoordinatorHandler(cluster, autoTopics),
                 new JoinGroupHandler(coordinator),
@@ -37,7 +42,7 @@ public final class GroupHandlers {
                 new ListGroupsHandler(coordinator),
                 new DeleteGroupsHandler(coordinator),
                 new OffsetDeleteHandler(coordinator, cluster),
-                new ConsumerGroupHeartbeatHandler(coordinator),
+                new ConsumerGroupHeartbeatHandler(coordinator, regexes),
                 new ConsumerGroupDescribeHandler(coordinator));
     }
 

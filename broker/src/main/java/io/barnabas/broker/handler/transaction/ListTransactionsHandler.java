@@ -1,17 +1,20 @@
 package io.barnabas.broker.handler.transaction;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.TransactionFilter;
 import io.barnabas.broker.coordinator.transaction.TransactionState;
-import io.barnabas.broker.groups.Re2Patterns;
+import io.barnabas.broker.pattern.BoundedPattern;
+import io.barnabas.broker.pattern.MatchBudget;
+import io.barnabas.broker.pattern.PatternQueue;
+import io.barnabas.broker.pattern.RefusedPatternException;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -34,12 +37,16 @@ import io.barnabas.storage.runtime.Clock;
  * expression (KIP-1152).
  */
 final class ListTransactionsHandler implements Handler<ListTransactionsRequest> {
-    private final TransactionCoordinator coordinator;
-    private final Clock clock;
-    private final Re2Patterns patterns = new Re2Patterns();
+    /** Each waiting request holds a list of ids. */
+    private static final int MAX_WAITING_JOBS = 8;
 
-    ListTransactionsHandler(TransactionCoordinator coordinator, Clock clock) {
+    private final TransactionCoordinator coordinator;
+    private final PatternQueue patterns;
+    private final Clock clock;
+
+    ListTransactionsHandler(TransactionCoordinator coordinator, PatternQueue patterns, Clock clock) {
         this.coordinator = coordinator;
+        this.patterns = patterns;
         this.clock = clock;
     }
 
@@ -55,22 +62,48 @@ final class ListTransactionsHandler implements Handler<ListTransactionsRequest> 
 
     @Override
     public CompletionStage<ListTransactionsResponse> handle(RequestContext context, ListTransactionsRequest request) {
-        var pattern = request.transactionalIdPattern();
-        if (pattern != null && patterns.flaw(pattern).isPresent()) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.INVALID_REGULAR_EXPRESSION));
+        var regex = request.transactionalIdPattern();
+        var listed = list(context, request);
+        if (regex == null || regex.isEmpty()) {
+            return listed;
         }
+        var client = context.clientAddress().toString();
+        return listed.thenCompose(response -> {
+            // Clients repeat a request after this error.
+            return patterns.jobsOf(client) >= MAX_WAITING_JOBS
+                    ? CompletableFuture.completedFuture(
+                            failure(context, request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
+                    : patterns.submit(client, budget -> matching(response, regex, budget));
+        });
+    }
+
+    private static ListTransactionsResponse matching(ListTransactionsResponse all, String regex, MatchBudget budget) {
+        try {
+            var pattern = BoundedPattern.compile(regex);
+            var matching = new ArrayList<ListTransactionsResponse.TransactionState>();
+            for (var id : all.transactionStates()) {
+                if (pattern.matches(id.transactionalId(), budget)) {
+                    matching.add(id);
+                }
+            }
+            return all.transactionStates(matching);
+        } catch (RefusedPatternException e) {
+            return new ListTransactionsResponse().errorCode(ErrorCode.INVALID_REGULAR_EXPRESSION.code());
+        }
+    }
+
+    /** The ids that the client may see, and that pass all filters but the pattern. */
+    private CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
         var unknownStates = new LinkedHashSet<String>();
         var states = EnumSet.noneOf(TransactionState.class);
         for (String name : request.stateFilters()) {
             TransactionState.named(name).ifPresentOrElse(states::add, () -> unknownStates.add(name));
         }
-        Predicate<String> everyName = name -> true;
         var filter = new TransactionFilter(
                 !request.stateFilters().isEmpty(),
                 states,
                 new HashSet<>(request.producerIdFilters()),
-                request.durationFilter(),
-                pattern == null || pattern.isEmpty() ? everyName : patterns.compile(pattern));
+                request.durationFilter());
         long nowMs = clock.nowMs();
         // Null stands for a shard that does not know its ids yet.
         var lists = coordinator.readAll(

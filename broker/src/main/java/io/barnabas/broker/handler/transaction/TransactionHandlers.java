@@ -5,6 +5,7 @@ import java.util.List;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ProducerIds;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.transactions.MarkerWriter;
 import io.barnabas.broker.transactions.TransactionCoordinator;
@@ -22,6 +23,7 @@ public final class TransactionHandlers {
             GroupCoordinator groups,
             Cluster cluster,
             int maxTimeoutMs,
+            PatternQueue patterns,
             Clock clock) {
         return List.of(
                 new InitProducerIdHandler(producerIds, coordinator, maxTimeoutMs),
@@ -30,6 +32,6 @@ public final class TransactionHandlers {
                 new EndTxnHandler(coordinator),
                 new WriteTxnMarkersHandler(markers),
                 new DescribeTransactionsHandler(coordinator),
-                new ListTransactionsHandler(coordinator, clock));
+                new ListTransactionsHandler(coordinator, patterns, clock));
     }
 }

@@ -125,7 +125,7 @@ final class ConsumerClient implements GroupClient {
         full = false;
         reports = false;
         call = new Call();
-        world.take(world.shard().heartbeat(world.now(), new Caller((short) 1, "c", "/h"), request, call));
+        world.take(world.shard().heartbeat(world.now(), new Caller((short) 1, "c", "/h"), request, null, call));
     }
 
     private List<TopicPartitions> reported() {
@@ -176,7 +176,7 @@ final class ConsumerClient implements GroupClient {
                 .rebalanceTimeoutMs(-1)
                 .subscribedTopicNames(null)
                 .topicPartitions(null);
-        world.take(world.shard().heartbeat(world.now(), new Caller((short) 1, "c", "/h"), request, new Call()));
+        world.take(world.shard().heartbeat(world.now(), new Caller((short) 1, "c", "/h"), request, null, new Call()));
         die();
     }
 

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
 
@@ -14,6 +15,7 @@ import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Reply;
 import io.barnabas.broker.coordinator.group.assignor.Assignors;
+import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.coordinator.group.records.LoggedRecords;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
 import io.barnabas.protocol.coordinator.ConsumerGroupMetadataKey;
@@ -35,6 +37,7 @@ final class ConsumerWorld {
     private static final int TOPICS = 4;
     private static final long PEACE_MS = 5 * 60 * 1000;
 
+    private final Queue<RegexesWanted> wantedRegexes = new ArrayDeque<>();
     private final boolean mixed;
     private final Random random;
     private final ConsumerGroupConfig config;
@@ -74,8 +77,7 @@ final class ConsumerWorld {
     }
 
     private GroupShard newShard() {
-        return new GroupShard(
-                ShardDriver.config(Integer.MAX_VALUE), config, () -> topics, FakeTopics.PATTERNS, () -> "u" + uuids++);
+        return new GroupShard(ShardDriver.config(Integer.MAX_VALUE), config, () -> topics, () -> "u" + uuids++);
     }
 
     Random random() {
@@ -148,6 +150,9 @@ final class ConsumerWorld {
 
     /** Lets time pass, and runs all timers that are due. */
     private void pass(long ms) {
+        while (!wantedRegexes.isEmpty()) {
+            take(FakeTopics.resolve(shard, now(), wantedRegexes.remove()));
+        }
         long untilMs = steadyMs + ms;
         while (shard.nextDeadlineMs() <= untilMs) {
             long stepMs = Math.max(0, shard.nextDeadlineMs() - steadyMs);
@@ -162,6 +167,11 @@ final class ConsumerWorld {
 
     void take(Decision decision) {
         rebalances.check(decision);
+        for (var effect : decision.effects()) {
+            if (effect instanceof RegexesWanted wanted) {
+                wantedRegexes.add(wanted);
+            }
+        }
         for (var record : decision.records()) {
             log.add(LoggedRecords.read(record.encodedKey(), record.encodedValue()));
         }

@@ -1,16 +1,21 @@
 package io.barnabas.broker.coordinator.group;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
 
+import io.barnabas.broker.coordinator.Decision;
+import io.barnabas.broker.coordinator.Moment;
+import io.barnabas.broker.coordinator.group.consumer.ConsumerProtocol;
+import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.coordinator.group.topics.TopicFacts;
-import io.barnabas.broker.coordinator.group.topics.TopicPatterns;
 import io.barnabas.broker.coordinator.group.topics.Topics;
 import io.barnabas.protocol.Uuid;
 
@@ -21,23 +26,30 @@ import io.barnabas.protocol.Uuid;
 public record FakeTopics(Map<String, TopicFacts> byName, long version, long creationVersion, long changeVersion)
         implements Topics {
     static final FakeTopics NONE = new FakeTopics(Map.of(), 1, 1, 1);
-    /** Uses the JDK's regular expressions, which are sufficient for the simple ones in tests. */
-    static final TopicPatterns PATTERNS = new TopicPatterns() {
-        @Override
-        public Optional<String> flaw(String regex) {
-            try {
-                Pattern.compile(regex);
-                return Optional.empty();
-            } catch (PatternSyntaxException e) {
-                return Optional.of(e.getDescription());
-            }
-        }
 
-        @Override
-        public Predicate<String> compile(String regex) {
-            return Pattern.compile(regex).asMatchPredicate();
+    /** Null if the expression is valid. The JDK's regular expressions are sufficient for the simple ones in tests. */
+    static String flaw(String regex) {
+        try {
+            Pattern.compile(Objects.requireNonNullElse(regex, ""));
+            return null;
+        } catch (PatternSyntaxException e) {
+            return e.getDescription();
         }
-    };
+    }
+
+    /** Does what the broker does outside of the shard, and returns the shard's decision on the result. */
+    static Decision resolve(GroupShard shard, Moment now, RegexesWanted wanted) {
+        var matches = new HashMap<String, Set<String>>();
+        for (var regex : wanted.regexes()) {
+            matches.put(
+                    regex,
+                    wanted.topics().names().stream()
+                            .filter(Pattern.compile(regex).asMatchPredicate())
+                            .filter(wanted.caller().seesTopic())
+                            .collect(Collectors.toSet()));
+        }
+        return shard.protocol(ConsumerProtocol.class).resolve(now, wanted, matches);
+    }
 
     FakeTopics with(String name, int partitions) {
         var known = byName.get(name);

@@ -22,7 +22,9 @@ final class RebalanceCheck {
 
     void check(Decision decision) {
         for (var effect : decision.effects()) {
-            var notice = (Notice) effect;
+            if (!(effect instanceof Notice notice)) {
+                continue;
+            }
             switch (notice.kind()) {
                 case REBALANCE_BEGUN -> {
                     assertNotNull(notice.cause(), notice::toString);

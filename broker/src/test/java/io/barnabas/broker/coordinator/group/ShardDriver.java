@@ -1,14 +1,17 @@
 package io.barnabas.broker.coordinator.group;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.group.assignor.Assignors;
+import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.coordinator.group.records.LoggedRecords;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
@@ -46,6 +49,9 @@ final class ShardDriver {
 
     final List<CoordinatorRecord> log = new ArrayList<>();
     final List<Notice> notices = new ArrayList<>();
+    /** They are resolved when time passes. */
+    final Queue<RegexesWanted> wantedRegexes = new ArrayDeque<>();
+
     private final GroupConfig config;
     private final ConsumerGroupConfig consumerConfig;
     FakeTopics topics = FakeTopics.NONE;
@@ -83,7 +89,7 @@ final class ShardDriver {
     }
 
     private GroupShard newShard() {
-        return new GroupShard(config, consumerConfig, () -> topics, FakeTopics.PATTERNS, () -> "u" + uuids++);
+        return new GroupShard(config, consumerConfig, () -> topics, () -> "u" + uuids++);
     }
 
     GroupShard shard() {
@@ -112,6 +118,9 @@ final class ShardDriver {
 
     /** Lets time pass, and runs all timers that are due. */
     ShardDriver pass(long ms) {
+        while (!wantedRegexes.isEmpty()) {
+            take(FakeTopics.resolve(shard, now(), wantedRegexes.remove()));
+        }
         long untilMs = steadyMs + ms;
         while (shard.nextDeadlineMs() <= untilMs) {
             long stepMs = Math.max(0, shard.nextDeadlineMs() - steadyMs);
@@ -129,7 +138,13 @@ final class ShardDriver {
 
     void take(Decision decision) {
         log.addAll(decision.records());
-        decision.effects().forEach(effect -> notices.add((Notice) effect));
+        for (var effect : decision.effects()) {
+            if (effect instanceof RegexesWanted wanted) {
+                wantedRegexes.add(wanted);
+            } else {
+                notices.add((Notice) effect);
+            }
+        }
         decision.replies().forEach(reply -> ((Call) reply.to()).answer(reply.response()));
     }
 
@@ -202,7 +217,8 @@ final class ShardDriver {
 
     Call heartbeat(ConsumerGroupHeartbeatRequest request) {
         var call = new Call();
-        take(shard.heartbeat(now(), new Caller((short) 1, "client", HOST, seesTopic), request, call));
+        var flaw = FakeTopics.flaw(request.subscribedTopicRegex());
+        take(shard.heartbeat(now(), new Caller((short) 1, "client", HOST, seesTopic), request, flaw, call));
         return call;
     }
 

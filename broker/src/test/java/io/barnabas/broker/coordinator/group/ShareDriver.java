@@ -55,7 +55,6 @@ final class ShareDriver {
                 ShardDriver.config(10),
                 ShardDriver.consumerConfig(10, ConsumerGroupConfig.Migration.BIDIRECTIONAL),
                 () -> topics,
-                FakeTopics.PATTERNS,
                 () -> "u",
                 List.of(parts -> new ShareProtocol(parts, config)));
         for (var record : log) {

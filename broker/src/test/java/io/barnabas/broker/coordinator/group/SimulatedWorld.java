@@ -76,7 +76,6 @@ final class SimulatedWorld {
                 config,
                 ShardDriver.consumerConfig(Integer.MAX_VALUE, ConsumerGroupConfig.Migration.BIDIRECTIONAL),
                 () -> FakeTopics.NONE,
-                FakeTopics.PATTERNS,
                 () -> "u" + uuids++);
     }
 

@@ -58,7 +58,6 @@ final class StreamsDriver {
                 ShardDriver.config(Integer.MAX_VALUE),
                 ShardDriver.consumerConfig(Integer.MAX_VALUE, ConsumerGroupConfig.Migration.BIDIRECTIONAL),
                 () -> topics,
-                FakeTopics.PATTERNS,
                 () -> "unused",
                 List.of(parts -> new StreamsProtocol(parts, config)));
         for (var record : log) {

@@ -71,9 +71,13 @@ public final class ConsumerHeartbeats {
 
     /** Precondition: the request passed {@link HeartbeatChecks}. */
     public void heartbeat(
-            Caller caller, ConsumerGroupHeartbeatRequest request, Pending pending, DecisionBuilder builder) {
+            Caller caller,
+            ConsumerGroupHeartbeatRequest request,
+            String regexFlaw,
+            Pending pending,
+            DecisionBuilder builder) {
         boolean leaves = request.memberEpoch() < 0;
-        var refusal = leaves ? leave(request, pending, builder) : beat(caller, request, pending, builder);
+        var refusal = leaves ? leave(request, pending, builder) : beat(caller, request, regexFlaw, pending, builder);
         if (refusal != null) {
             builder.reply(pending, refused(refusal));
         }
@@ -140,7 +144,11 @@ public final class ConsumerHeartbeats {
     // ---- joining and staying ----
 
     private Refusal beat(
-            Caller caller, ConsumerGroupHeartbeatRequest request, Pending pending, DecisionBuilder builder) {
+            Caller caller,
+            ConsumerGroupHeartbeatRequest request,
+            String regexFlaw,
+            Pending pending,
+            DecisionBuilder builder) {
         boolean joins = request.memberEpoch() == 0;
         var records = new ConsumerRecords(request.groupId());
         var found = groups.find(request.groupId());
@@ -193,7 +201,7 @@ public final class ConsumerHeartbeats {
             before = known == null ? ConsumerMember.unknown(memberId) : known;
         }
         var after = before.with(before.profile().after(caller, request));
-        refusal = rules.regexes().refusal(group, before.profile(), after.profile());
+        refusal = rules.regexes().refusal(group, before.profile(), after.profile(), regexFlaw);
         if (refusal != null) {
             return refusal;
         }

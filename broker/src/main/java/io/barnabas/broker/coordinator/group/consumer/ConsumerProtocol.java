@@ -1,7 +1,12 @@
 package io.barnabas.broker.coordinator.group.consumer;
 
+import java.util.Map;
+import java.util.Set;
+
 import io.barnabas.broker.coordinator.CoordinatorRecord;
+import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.DecisionBuilder;
+import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.group.classic.Rebalance;
 import io.barnabas.broker.coordinator.group.migration.Downgrade;
@@ -15,7 +20,6 @@ import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.MemberState;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
-import io.barnabas.broker.coordinator.group.topics.TopicPatterns;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.barnabas.protocol.message.HeartbeatRequest;
 import io.barnabas.protocol.message.JoinGroupRequest;
@@ -32,7 +36,7 @@ public final class ConsumerProtocol implements GroupProtocol {
     private final ConsumerHeartbeats heartbeats;
     private final MixedGroups mixed;
 
-    public ConsumerProtocol(ShardParts parts, ConsumerGroupConfig config, TopicPatterns patterns, Rebalance classic) {
+    public ConsumerProtocol(ShardParts parts, ConsumerGroupConfig config, Rebalance classic) {
         var groups = parts.groups();
         var topics = parts.topics();
         var hashes = parts.hashes();
@@ -41,7 +45,8 @@ public final class ConsumerProtocol implements GroupProtocol {
         this.config = config;
         this.replay = new ConsumerReplay(groups);
         this.rebalances = new ConsumerRebalances(groups, parts.counts());
-        this.regexes = new Regexes(config, groups, topics, patterns, hashes, deadlines, rebalances, writer);
+        this.regexes =
+                new Regexes(config, groups, topics, hashes, parts.config().maxRecordBytes(), rebalances, writer);
         var rules =
                 new MemberUpdate.Rules(config, hashes, regexes, parts.config().maxRecordBytes());
         var downgrade = new Downgrade(parts.config(), config, groups, classic, topics, writer);
@@ -80,14 +85,32 @@ public final class ConsumerProtocol implements GroupProtocol {
         if (alarm instanceof Alarm.MemberOverdue overdue) {
             departures.overdue(overdue, builder);
             rebalances.settle(overdue.groupId(), builder);
-        } else if (alarm instanceof Alarm.RegexesDue due) {
-            regexes.refresh(due, builder);
         }
     }
 
+    /** Whether a member of the group subscribes with this regular expression. */
+    public boolean usesRegex(String groupId, String regex) {
+        return regexes.uses(groupId, regex);
+    }
+
+    /**
+     * Records which topics the regular expressions of a group match.
+     *
+     * @param matches the topics by expression. One that could not be matched is missing, and keeps its topics
+     */
+    public Decision resolve(Moment now, RegexesWanted wanted, Map<String, Set<String>> matches) {
+        var builder = new DecisionBuilder(now);
+        regexes.resolve(wanted, matches, builder);
+        return builder.decision();
+    }
+
     public void heartbeat(
-            Caller caller, ConsumerGroupHeartbeatRequest request, Pending pending, DecisionBuilder builder) {
-        heartbeats.heartbeat(caller, request, pending, builder);
+            Caller caller,
+            ConsumerGroupHeartbeatRequest request,
+            String regexFlaw,
+            Pending pending,
+            DecisionBuilder builder) {
+        heartbeats.heartbeat(caller, request, regexFlaw, pending, builder);
         rebalances.settle(request.groupId(), builder);
     }
 

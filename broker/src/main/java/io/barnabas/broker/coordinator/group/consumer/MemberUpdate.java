@@ -175,9 +175,9 @@ public final class MemberUpdate {
         return after.with(progress);
     }
 
-    /** Whether the group's regular expressions are resolved right after this update. */
+    /** Whether the group's regular expressions are being resolved after this update. */
     boolean resolvesRegexes() {
-        return refresh;
+        return refresh || group.isRegexRefreshDue();
     }
 
     boolean hasMoved() {

@@ -1,14 +1,14 @@
 package io.barnabas.broker.coordinator.group.consumer;
 
-import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.records.ConsumerRecords;
-import io.barnabas.broker.coordinator.group.state.Alarm;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.Cause;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
@@ -19,7 +19,6 @@ import io.barnabas.broker.coordinator.group.state.RecordWriter;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.broker.coordinator.group.state.ResolvedRegex;
 import io.barnabas.broker.coordinator.group.topics.TopicHashes;
-import io.barnabas.broker.coordinator.group.topics.TopicPatterns;
 import io.barnabas.broker.coordinator.group.topics.Topics;
 import io.barnabas.protocol.ErrorCode;
 
@@ -27,35 +26,34 @@ import io.barnabas.protocol.ErrorCode;
  * Resolves subscriptions by regular expression to topics. After a heartbeat that brings a new expression, all
  * expressions of the group are resolved at once. They are resolved again when topics were created, but not more often
  * than every {@link #LEAST_INTERVAL_MS}, and at the latest after {@code group.consumer.regex.refresh.interval.ms}. The
- * next heartbeat acts on the result.
+ * matching is done outside of the shard ({@link RegexesWanted}). The next heartbeat acts on the result.
  */
 public final class Regexes {
     private static final long LEAST_INTERVAL_MS = 10_000;
+    private static final int SHOWN_CHARS = 1_000;
 
     private final ConsumerGroupConfig config;
     private final Groups groups;
     private final Supplier<Topics> topics;
-    private final TopicPatterns patterns;
     private final TopicHashes hashes;
-    private final Deadlines<Alarm> deadlines;
+    private final int maxBytes;
     private final ConsumerRebalances rebalances;
     private final RecordWriter writer;
 
+    /** @param maxBytes the largest size of records that must be written together */
     public Regexes(
             ConsumerGroupConfig config,
             Groups groups,
             Supplier<Topics> topics,
-            TopicPatterns patterns,
             TopicHashes hashes,
-            Deadlines<Alarm> deadlines,
+            int maxBytes,
             ConsumerRebalances rebalances,
             RecordWriter writer) {
         this.config = config;
         this.groups = groups;
         this.topics = topics;
-        this.patterns = patterns;
         this.hashes = hashes;
-        this.deadlines = deadlines;
+        this.maxBytes = maxBytes;
         this.rebalances = rebalances;
         this.writer = writer;
     }
@@ -69,19 +67,30 @@ public final class Regexes {
         RESOLVED
     }
 
-    /** Null if the member may subscribe with this regular expression. */
-    Refusal refusal(ConsumerGroup group, MemberProfile before, MemberProfile after) {
+    /**
+     * Null if the member may subscribe with this regular expression.
+     *
+     * @param flaw what is wrong with the expression; null if nothing is
+     */
+    Refusal refusal(ConsumerGroup group, MemberProfile before, MemberProfile after, String flaw) {
         boolean isNew = after.hasRegex()
                 && !after.regex().equals(before.regex())
                 && !group.subscribedTopics().regexes().containsKey(after.regex());
-        if (!isNew) {
-            return null;
-        }
-        return patterns.flaw(after.regex())
-                .map(flaw -> new Refusal(
+        return isNew && flaw != null
+                ? new Refusal(
                         ErrorCode.INVALID_REGULAR_EXPRESSION,
-                        "The regular expression '" + after.regex() + "' cannot be used: " + flaw))
-                .orElse(null);
+                        "The regular expression '" + shown(after.regex()) + "' cannot be used: " + flaw)
+                : null;
+    }
+
+    /** The whole of a long expression would not fit into the response. */
+    private static String shown(String regex) {
+        return regex.length() <= SHOWN_CHARS ? regex : regex.substring(0, SHOWN_CHARS) + "...";
+    }
+
+    boolean uses(String groupId, String regex) {
+        return groups.find(groupId) instanceof ConsumerGroup group
+                && group.subscribedTopics().regexes().containsKey(regex);
     }
 
     /** Precondition: the subscription passed {@link #refusal}. */
@@ -130,36 +139,42 @@ public final class Regexes {
         return (brings || stale) && wanted > 0;
     }
 
-    /** Resolves the group's regular expressions right after the current decision. */
+    /** Has the group's regular expressions matched when the current decision is committed. */
     void refreshSoon(ConsumerGroup group, Caller caller, DecisionBuilder builder) {
         group.regexRefreshDue(true);
-        deadlines.schedule(
-                deadlines.timer("regexes " + group.id(), new Alarm.RegexesDue(group.id(), caller.seesTopic())),
-                builder.steadyMsIn(0));
+        var regexes = List.copyOf(group.subscribedTopics().regexes().keySet());
+        builder.effect(new RegexesWanted(group.id(), regexes, topics.get(), caller));
     }
 
-    /**
-     * Resolves the regular expressions of a group to topic names. The result contains only topics that are visible to
-     * the client whose heartbeat caused this. As in Kafka, the other members get the same topics.
-     */
-    public void refresh(Alarm.RegexesDue due, DecisionBuilder builder) {
-        var groupId = due.groupId();
-        if (!(groups.find(groupId) instanceof ConsumerGroup group)) {
+    /** See {@link ConsumerProtocol#resolve}. */
+    void resolve(RegexesWanted wanted, Map<String, Set<String>> matches, DecisionBuilder builder) {
+        if (!(groups.find(wanted.groupId()) instanceof ConsumerGroup group) || !group.isRegexRefreshDue()) {
             return;
         }
         group.regexRefreshDue(false);
         var now = topics.get();
-        var records = new ConsumerRecords(groupId);
+        var records = new ConsumerRecords(group.id());
         var subscribedTopics = group.subscribedTopics().copy();
         boolean changed = false;
-        for (String regex : group.subscribedTopics().regexes().keySet()) {
-            var before = subscribedTopics.resolved(regex);
-            var after = new ResolvedRegex(matching(regex, now, due.seesTopic()), now.version(), builder.epochMs());
-            changed |=
-                    !(before == null ? ResolvedRegex.NOTHING : before).topics().equals(after.topics());
+        for (String regex : wanted.regexes()) {
+            if (!subscribedTopics.regexes().containsKey(regex)) {
+                continue;
+            }
+            var before = Objects.requireNonNullElse(subscribedTopics.resolved(regex), ResolvedRegex.NOTHING);
+            var found = matches.get(regex);
+            if (found == null || !fits(group, regex, found)) {
+                found = before.topics().stream()
+                        .filter(name -> now.byName(name) != null)
+                        .collect(Collectors.toSet());
+            }
+            var after = new ResolvedRegex(found, wanted.topics().version(), builder.epochMs());
+            changed |= !before.topics().equals(after.topics());
             subscribedTopics.resolve(regex, after);
             records.regex(regex, after);
         }
+        // Together they may exceed a batch. If only some are stored, the next heartbeat finds another hash of the
+        // topics.
+        builder.allowSplit();
         long hash = hashes.of(subscribedTopics.topics(), now);
         var before = ConsumerRebalances.Before.of(group);
         if (changed || hash != group.metadataHash()) {
@@ -177,15 +192,10 @@ public final class Regexes {
         group.checkedVersion(now.changeVersion());
     }
 
-    private HashSet<String> matching(String regex, Topics now, Predicate<String> seesTopic) {
-        var found = new HashSet<String>();
-        // An expression that an earlier release accepted may be invalid now. It then matches no topic.
-        Predicate<String> pattern = patterns.flaw(regex).isPresent() ? name -> false : patterns.compile(regex);
-        for (String name : now.names()) {
-            if (pattern.test(name) && seesTopic.test(name)) {
-                found.add(name);
-            }
-        }
-        return found;
+    /** If the log rejected a record, the shard would have to be loaded again. */
+    private boolean fits(ConsumerGroup group, String regex, Set<String> found) {
+        var records = new ConsumerRecords(group.id());
+        records.regex(regex, new ResolvedRegex(found, 0, 0));
+        return records.all().get(0).sizeBytes() <= maxBytes;
     }
 }

@@ -1,7 +1,5 @@
 package io.barnabas.broker.coordinator.group.state;
 
-import java.util.function.Predicate;
-
 /** The purpose of a timer in a shard. A protocol may have further alarms in its own package. */
 public interface Alarm {
     /**
@@ -36,13 +34,6 @@ public interface Alarm {
             }
         }
     }
-
-    /**
-     * It is time to resolve the regular expressions of a consumer group.
-     *
-     * @param seesTopic {@link Caller#seesTopic} of the client whose heartbeat caused this
-     */
-    record RegexesDue(String groupId, Predicate<String> seesTopic) implements Alarm {}
 
     /** It is time to look for offsets past their retention. */
     record RetentionCheck() implements Alarm {}

@@ -1,0 +1,46 @@
+package io.barnabas.broker.pattern;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class PatternQueueTest {
+    private final Queue<Runnable> thread = new ArrayDeque<>();
+    private final PatternQueue queue = new PatternQueue(thread::add, () -> 0);
+
+    @Test
+    void clientsTakeTurns() {
+        var order = new ArrayList<String>();
+        for (var job : List.of("a1", "a2", "a3", "b1", "c1", "b2")) {
+            var unused = queue.submit(job.substring(0, 1), budget -> order.add(job));
+        }
+        assertEquals(3, queue.jobsOf("a"));
+        runAll();
+        assertEquals(List.of("a1", "b1", "c1", "a2", "b2", "a3"), order);
+        assertEquals(0, queue.jobsOf("a"));
+    }
+
+    @Test
+    void aJobThatFailsDoesNotStopTheNext() {
+        var failed = queue.submit("a", budget -> {
+            throw new StackOverflowError();
+        });
+        var next = queue.submit("a", budget -> "done");
+        runAll();
+        assertTrue(failed.isCompletedExceptionally());
+        assertEquals("done", next.getNow(null));
+    }
+
+    private void runAll() {
+        while (!thread.isEmpty()) {
+            assertEquals(1, thread.size(), "one job at a time");
+            thread.remove().run();
+        }
+    }
+}
