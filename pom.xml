@@ -87,7 +87,7 @@
     <test.timeout>5m</test.timeout>
     <!-- Ends a JVM whose test ignores the interrupt at its timeout. -->
     <test.fork.timeout.seconds>1800</test.fork.timeout.seconds>
-    <!-- JUnit tags, see docs/CONTRIBUTING.md. -->
+    <!-- JUnit tags, see docs/internals/testing.md. -->
     <test.groups/>
     <test.groups.excluded>slow,long</test.groups.excluded>
   </properties>
@@ -516,7 +516,7 @@
                     <exclude>org.apache.kafka:*:*:*:runtime</exclude>
                     <exclude>org.apache.kafka:*:*:*:provided</exclude>
                   </excludes>
-                  <message>See README.md, Dependencies, for what may be used and why.</message>
+                  <message>See docs/internals/architecture.md, Dependencies, for what may be used and why.</message>
                 </bannedDependencies>
               </rules>
             </configuration>

@@ -35,13 +35,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Types the commands of docs/guides/secure.md into a shell. Only the ports differ. */
+/** Types the commands of the two guides to security into a shell. Only the ports differ. */
 @Tag("slow")
 @Timeout(1_200)
 class SecurityManualIT {
-    private static final Path MANUAL = Path.of("../../docs/guides/secure.md");
+    private static final Path GUIDES = Path.of("../../docs/guides");
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
-    private static final String ROLLING = "\n## Securing a running cluster\n";
     private static final Duration PATIENCE = Duration.ofMinutes(6);
 
     @TempDir
@@ -106,23 +105,18 @@ class SecurityManualIT {
         return text;
     }
 
-    private static List<String> blocks(String text) {
-        return BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
-    }
-
-    /** The section about the running cluster, and the rest of the manual. */
-    private static List<String> parts() throws IOException {
-        var text = Files.readString(MANUAL);
-        int begin = text.indexOf(ROLLING);
-        int end = text.indexOf("\n## ", begin + 1);
-        return List.of(text.substring(begin, end), text.substring(0, begin) + text.substring(end));
+    private static List<String> blocks(String guide) throws IOException {
+        return BLOCK.matcher(Files.readString(GUIDES.resolve(guide)))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
     }
 
     @Test
     void aNewClusterIsSecured() throws Exception {
         boolean hasKcat = !type("command -v kcat || :").isEmpty();
         var printed = new StringBuilder();
-        for (var block : blocks(parts().get(1))) {
+        for (var block : blocks("secure.md")) {
             var commands = block.replace("start --secure", "start --secure --port 19001")
                     .replace(":9092", ":19001");
             printed.append(type(hasKcat ? commands : commands.replaceAll("kcat .*", "cat >/dev/null")));
@@ -189,7 +183,7 @@ class SecurityManualIT {
 
     @Test
     void aRunningClusterIsSecuredWhileClientsWrite() throws Exception {
-        var steps = blocks(parts().get(0));
+        var steps = blocks("secure-running.md");
         assertEquals(6, steps.size());
         type(steps.get(0));
         var plain = new Application("plain", Map.of("bootstrap.servers", "127.0.0.1:" + hundreds + "01"));
