@@ -24,9 +24,7 @@ final class ShareGroupsPart {
         var cluster = replicas.cluster();
         var settings = new GroupSettings(context.nodeConfig()::at);
         var config = new ShareGroupConfig(
-                context.config().intValue("group.share.max.size"),
-                id -> pace(settings.of(id, cluster.image())),
-                coordinator.memberMemory()::hasRoomFor);
+                context.config().intValue("group.share.max.size"), id -> pace(settings.of(id, cluster.image())));
         coordinator.addProtocol(parts -> new ShareProtocol(parts, config));
         coordinator.onEffect(StateWork.class, new StateCalls(coordinator, states)::make);
         var types = new GroupTypes(context.config());

@@ -14,7 +14,8 @@ import io.barnabas.protocol.wire.WireWriter;
 public final class CoordinatorRecord {
     private static final short KEY_VERSION = 0;
     /**
-     * Largest size of a record's other fields: length, attributes, deltas, lengths of key and value, count of headers.
+     * Largest size of a record's other fields: length, attributes, deltas, lengths of key and value, count of headers,
+     * and the header with the owner.
      */
     private static final int MAX_OVERHEAD_BYTES = 28;
 
@@ -75,6 +76,11 @@ public final class CoordinatorRecord {
     public int sizeBytes() {
         encode();
         return MAX_OVERHEAD_BYTES + encoded.length;
+    }
+
+    /** Frees the encoded bytes, once they were copied into a batch. */
+    public void dropEncoding() {
+        encoded = null;
     }
 
     private void encode() {

@@ -16,6 +16,14 @@ public interface Shard {
      */
     void replay(CoordinatorRecord record, long producerId);
 
+    /** The owner that is stored with a record of this shard, so that its state counts for the same one after a load. */
+    default int ownerOf(CoordinatorRecord record) {
+        return StateOwners.ANONYMOUS;
+    }
+
+    /** Called after {@link #replay} of a record that was stored with an owner. */
+    default void replayOwner(CoordinatorRecord record, int owner) {}
+
     /** Applies a marker in the log that ends a producer's transaction. */
     void endTransaction(long producerId, boolean committed);
 

@@ -20,16 +20,19 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
+import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.coordinator.group.assignor.Assignor;
 import io.barnabas.broker.coordinator.group.assignor.Assignors;
 import io.barnabas.broker.coordinator.group.records.LoggedRecords;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
+import io.barnabas.broker.coordinator.group.state.GroupAccounts;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.Notice;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.shard.CoordinatorPools;
 import io.barnabas.broker.shard.ShardHost;
 import io.barnabas.broker.shard.TransactionalProducer;
 import io.barnabas.broker.time.Timer;
@@ -41,6 +44,8 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.Message;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.runtime.HeapShare;
+import io.barnabas.storage.runtime.StatePool;
 
 /**
  * This broker's part of the group coordinator. It knows to which partition of {@code __consumer_offsets} a group
@@ -57,7 +62,8 @@ public final class GroupCoordinator {
     private final ShardHost<GroupShard> host;
     private final GroupTotals totals;
     private final RebalanceLog rebalances;
-    private final MemberMemory memberMemory;
+    private final StatePool stored;
+    private final StatePool members;
     private final Plugs plugs;
 
     private GroupCoordinator(
@@ -69,10 +75,12 @@ public final class GroupCoordinator {
             ShardHost<GroupShard> host,
             GroupTotals totals,
             RebalanceLog rebalances,
-            MemberMemory memberMemory,
+            StatePool stored,
+            StatePool members,
             Plugs plugs) {
         this.plugs = plugs;
-        this.memberMemory = memberMemory;
+        this.stored = stored;
+        this.members = members;
         this.config = config;
         this.consumerConfig = consumerConfig;
         this.metadata = metadata;
@@ -108,10 +116,24 @@ public final class GroupCoordinator {
         var plugs = new Plugs(new CopyOnWriteArrayList<>(), new ConcurrentHashMap<>());
         var observer =
                 new Observer(totals, rebalances, plugs, groupId -> partitionOf(groupId, cluster, configuredPartitions));
+        var pools = new CoordinatorPools(TOPIC, cluster, partitions, clock);
+        var stored = pools.create(
+                HeapShare.GROUPS,
+                "groups and offsets",
+                "Delete groups or offsets, commit shorter metadata, or raise the heap of the brokers.");
+        var members = pools.create(
+                HeapShare.GROUP_MEMBERS,
+                "group members and transactional offsets",
+                "Stop consumers, subscribe to fewer topics, or raise the heap of the brokers.");
         var host = new ShardHost<>(
                 TOPIC,
-                () -> new GroupShard(
-                        groupConfig, consumerConfig, metadata::topics, () -> memberId(ids.get()), plugs.protocols()),
+                memory -> new GroupShard(
+                        groupConfig,
+                        consumerConfig,
+                        metadata::topics,
+                        () -> memberId(ids.get()),
+                        plugs.protocols(),
+                        new GroupAccounts(memory.roomIn(stored), memory.roomIn(members))),
                 LoggedRecords::read,
                 partitions,
                 readers,
@@ -129,7 +151,8 @@ public final class GroupCoordinator {
                 host,
                 totals,
                 rebalances,
-                new MemberMemory(totals, clock),
+                stored,
+                members,
                 plugs);
     }
 
@@ -294,9 +317,14 @@ public final class GroupCoordinator {
         return totals;
     }
 
-    /** The memory for the members of all groups of this broker. */
-    public MemberMemory memberMemory() {
-        return memberMemory;
+    /** The memory of all groups of this broker. */
+    public List<StatePool> pools() {
+        return List.of(stored, members);
+    }
+
+    /** Whether the members of a principal's existing groups may take so much more heap. */
+    public boolean hasRoomForMembers(String principal, long bytes) {
+        return members.admits(StateOwners.of(principal), bytes, false);
     }
 
     /** The last rebalances of this broker's groups. */

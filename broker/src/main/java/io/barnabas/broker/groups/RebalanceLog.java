@@ -15,14 +15,17 @@ import org.slf4j.event.Level;
 
 /**
  * Logs the rebalances of all groups, and keeps the last {@link RebalanceHistory#KEPT} of each group in memory. It has
- * the histories of at most {@value #MAX_GROUPS} groups; beyond that, the least recently used history is dropped.
+ * the histories of at most {@link #MAX_GROUPS} groups; beyond that, the least recently used history is dropped.
  *
  * <p>The workers of the coordinators report to it, and any thread may read it. One lock is enough, because rebalances
  * are rare. Commits and heartbeats do not use this class.
  */
 public final class RebalanceLog {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceLog.class);
-    static final int MAX_GROUPS = 1_000;
+
+    /** A history takes up to 10 KiB, and all of them at most a 64th of the heap. */
+    static final int MAX_GROUPS = (int) Math.min(1_000, Runtime.getRuntime().maxMemory() / 64 / 10_240);
+
     /** Groups with longer ids have no history: their ids would take too much memory. */
     private static final int MAX_ID_LENGTH = 1_000;
 

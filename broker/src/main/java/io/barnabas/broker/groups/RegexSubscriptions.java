@@ -103,7 +103,7 @@ public final class RegexSubscriptions {
                 }
             }
             long moreBytes = (long) found.size() * MemberProfile.TOPIC_BYTES;
-            if (coordinator.memberMemory().hasRoomFor(heapBytes + moreBytes)) {
+            if (coordinator.hasRoomForMembers(wanted.caller().principal(), heapBytes + moreBytes)) {
                 heapBytes += moreBytes;
                 matches.put(regex, found);
             } else {

@@ -35,7 +35,8 @@ public final class TransactionalCommits {
      *
      * @param support whether the broker adds the partition to the transaction, or only verifies it
      */
-    public record Producer(String transactionalId, long id, short epoch, TransactionSupport support) {}
+    public record Producer(
+            String principal, String transactionalId, long id, short epoch, TransactionSupport support) {}
 
     /** @param request the TxnOffsetCommit in the form of an OffsetCommit, with the names and ids of its topics */
     public CompletableFuture<OffsetCommitResponse> commit(Producer producer, OffsetCommitRequest request) {
@@ -85,7 +86,7 @@ public final class TransactionalCommits {
         return groups.askInTransaction(
                 request.groupId(),
                 new TransactionalProducer(producer.id(), producer.epoch(), guard),
-                (shard, now, pending) -> shard.commitOffsetsInTransaction(now, request, pending),
+                (shard, now, pending) -> shard.commitOffsetsInTransaction(now, producer.principal(), request, pending),
                 error -> refused(request, error));
     }
 

@@ -5,25 +5,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
+import io.barnabas.broker.coordinator.Shard;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 
 /** Packs a coordinator's records into as few batches as their size allows. An instance packs once. */
 final class Batches {
+    private final Shard shard;
     private final int maxBytes;
     private final long nowMs;
     private final List<ByteBuffer> batches = new ArrayList<>(1);
     private RecordBatchBuilder builder = batch();
     private int sizeBytes = RecordBatch.HEADER_SIZE_BYTES;
 
-    private Batches(int maxBytes, long nowMs) {
+    private Batches(Shard shard, int maxBytes, long nowMs) {
+        this.shard = shard;
         this.maxBytes = maxBytes;
         this.nowMs = nowMs;
     }
 
     /** @param maxBytes the log's limit for a batch; a larger atomic unit gets its own batch, which the log rejects */
-    static List<ByteBuffer> pack(List<Outbox.Unit> units, int maxBytes, long nowMs) {
-        var batches = new Batches(maxBytes, nowMs);
+    static List<ByteBuffer> pack(Shard shard, List<Outbox.Unit> units, int maxBytes, long nowMs) {
+        var batches = new Batches(shard, maxBytes, nowMs);
         for (var unit : units) {
             batches.add(unit);
         }
@@ -32,12 +35,13 @@ final class Batches {
     }
 
     /** One batch with all these records, which belong to a producer's transaction. */
-    static ByteBuffer inTransaction(TransactionalProducer producer, List<CoordinatorRecord> records, long nowMs) {
+    static ByteBuffer inTransaction(
+            Shard shard, TransactionalProducer producer, List<CoordinatorRecord> records, long nowMs) {
         var builder = new RecordBatchBuilder()
                 .producer(producer.id(), producer.epoch(), 0)
                 .transactional();
         for (var record : records) {
-            builder.append(nowMs, record.encodedKey(), record.encodedValue(), List.of());
+            append(shard, record, nowMs, builder);
         }
         return builder.build();
     }
@@ -56,7 +60,7 @@ final class Batches {
             if (!unit.atomic()) {
                 makeRoom(record.sizeBytes());
             }
-            append(record);
+            append(shard, record, nowMs, builder);
         }
     }
 
@@ -69,8 +73,9 @@ final class Batches {
         sizeBytes += bytes;
     }
 
-    private void append(CoordinatorRecord record) {
-        builder.append(nowMs, record.encodedKey(), record.encodedValue(), List.of());
+    private static void append(Shard shard, CoordinatorRecord record, long nowMs, RecordBatchBuilder builder) {
+        builder.append(nowMs, record.encodedKey(), record.encodedValue(), OwnerHeader.of(shard.ownerOf(record)));
+        record.dropEncoding();
     }
 
     private void end() {

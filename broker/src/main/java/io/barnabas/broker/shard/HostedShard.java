@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -18,11 +17,13 @@ import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.Shard;
+import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Replay;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.EndTransactionMarker;
+import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.storage.log.AppendOrigin;
@@ -45,6 +46,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
             Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final Partition partition;
+    private final ShardMemory memory = new ShardMemory();
     private final S shard;
     private final RecordReader records;
     private final Timer timer;
@@ -57,6 +59,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
     private final Set<Ticket<?>> tickets = Collections.newSetFromMap(new IdentityHashMap<>());
     private long loadingSinceMs;
     private boolean loading;
+    private LoadTurns.Turn turn;
     /** Whether to log that the shard has become ready. */
     private final boolean logsReady;
     /** Whether the shard was closed because the disk had no space for its records. */
@@ -81,7 +84,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
 
     HostedShard(
             Partition partition,
-            S shard,
+            Function<ShardMemory, S> shards,
             RecordReader records,
             Timer timer,
             Supplier<Moment> clock,
@@ -91,7 +94,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
             BiConsumer<Effect, Moment> effects,
             Lost<S> lost) {
         this.partition = partition;
-        this.shard = shard;
+        this.shard = shards.apply(memory);
         this.records = records;
         this.timer = timer;
         this.clock = clock;
@@ -121,11 +124,15 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
         return shard;
     }
 
-    void load(Executor readers) {
+    void load(LoadTurns turns) {
         loadingSinceMs = clock.get().steadyMs();
         loading = true;
         loads.begun(partition.log().sizeBytes());
-        Replay.start(partition, readers, this);
+        turn = turns.begin(memory::heldBytes, cause -> partition.worker().execute(() -> {
+            LOG.error("Cannot read {} to load its coordinator", partition, cause);
+            failed();
+        }));
+        Replay.start(partition, turn, this);
     }
 
     @Override
@@ -144,7 +151,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
                     cursor.limitHeap(MAX_RECORD_BYTES);
                     while (cursor.advance()) {
                         cursor.limitHeap(MAX_RECORD_BYTES);
-                        replay(cursor.key(), cursor.value(), cursor.offset(), producerId);
+                        replay(cursor.record(), producerId);
                     }
                 }
             }
@@ -160,13 +167,18 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
         }
     }
 
-    private void replay(ByteBuffer key, ByteBuffer value, long offset, long producerId) {
-        if (key == null) {
+    private void replay(Record stored, long producerId) {
+        long offset = stored.offset();
+        if (stored.key() == null) {
             throw new MalformedMessageException("The record at offset " + offset + " has no key");
         }
-        var record = records.read(key, value);
+        var record = records.read(stored.key(), stored.value());
         if (record != null) {
             shard.replay(record, producerId);
+            int owner = OwnerHeader.ownerIn(stored.headers());
+            if (owner != StateOwners.ANONYMOUS) {
+                shard.replayOwner(record, owner);
+            }
         } else if (!unknownRecordSeen) {
             unknownRecordSeen = true;
             LOG.warn("Skipping records of unknown types in {}, the first at offset {}", partition, offset);
@@ -179,6 +191,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
             return;
         }
         loading = false;
+        turn.end();
         ready = true;
         long tookMs = clock.get().steadyMs() - loadingSinceMs;
         if (logsReady) {
@@ -274,7 +287,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
             var decision = event.decide(shard, now, ticket);
             var records = decision.records();
             if (!records.isEmpty()) {
-                var batch = Batches.inTransaction(producer, records, now.epochMs());
+                var batch = Batches.inTransaction(shard, producer, records, now.epochMs());
                 var refusal = appendAlone(batch, producer.verificationGuard(), NO_MARKER, now.epochMs());
                 if (refusal != null) {
                     refuse(ticket, refusal.error());
@@ -451,8 +464,8 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
 
     private void appendDecided() {
         long nowMs = clock.get().epochMs();
-        var batches =
-                Batches.pack(outbox.takeRecords(), partition.log().config().maxMessageBytes(), nowMs);
+        var batches = Batches.pack(
+                shard, outbox.takeRecords(), partition.log().config().maxMessageBytes(), nowMs);
         var answers = outbox.close();
         for (int i = 0; i < batches.size(); i++) {
             boolean last = i == batches.size() - 1;
@@ -509,8 +522,10 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
     void close(ErrorCode toClients) {
         closed = true;
         ready = false;
+        memory.release();
         if (loading) {
             loading = false;
+            turn.end();
             loads.ended();
         }
         if (alarm != null) {

@@ -41,11 +41,17 @@ import io.barnabas.protocol.wire.Message;
  * @param <S> the type of the shards
  */
 public final class ShardHost<S extends Shard> implements PartitionListener {
+    /** A chunk has 1 MiB. */
+    private static final int MAX_LOADING_CHUNKS =
+            (int) Math.max(2, Runtime.getRuntime().maxMemory() >> 26);
+
+    private static final long MAX_LOADING_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
     private final String topic;
-    private final Supplier<S> shards;
+    private final Function<ShardMemory, S> shards;
     private final RecordReader records;
     private final Partitions partitions;
-    private final Executor readers;
+    private final LoadTurns turns;
     private final Timer timer;
     private final Supplier<Moment> clock;
     private final long commitMs;
@@ -67,7 +73,7 @@ public final class ShardHost<S extends Shard> implements PartitionListener {
      */
     public ShardHost(
             String topic,
-            Supplier<S> shards,
+            Function<ShardMemory, S> shards,
             RecordReader records,
             Partitions partitions,
             Executor readers,
@@ -79,7 +85,7 @@ public final class ShardHost<S extends Shard> implements PartitionListener {
         this.shards = shards;
         this.records = records;
         this.partitions = partitions;
-        this.readers = readers;
+        this.turns = new LoadTurns(readers, MAX_LOADING_CHUNKS, MAX_LOADING_BYTES);
         this.timer = timer;
         this.clock = clock;
         this.commitMs = commitMs;
@@ -269,7 +275,7 @@ public final class ShardHost<S extends Shard> implements PartitionListener {
         int number = partition.name().partition();
         var hosted = new HostedShard<>(
                 partition,
-                shards.get(),
+                shards,
                 records,
                 timer,
                 clock,
@@ -281,7 +287,7 @@ public final class ShardHost<S extends Shard> implements PartitionListener {
         failed.remove(number);
         listener.onOpened(number, hosted.shard());
         hostedShards.put(number, hosted);
-        hosted.load(readers);
+        hosted.load(turns);
     }
 
     /** A shard that is still being loaded starts again, because its log is read for one epoch. */

@@ -35,10 +35,7 @@ public final class StreamsGroups {
         this.types = new GroupTypes(broker);
         this.settings = new GroupSettings(nodeConfig::at);
         this.config = new StreamsConfig(
-                broker.intValue("group.streams.max.size"),
-                storesDescriptions(broker),
-                this::settingsOf,
-                coordinator.memberMemory()::hasRoomFor);
+                broker.intValue("group.streams.max.size"), storesDescriptions(broker), this::settingsOf);
         coordinator.addProtocol(parts -> new StreamsProtocol(parts, config));
     }
 

@@ -18,11 +18,13 @@ import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.transaction.MarkersDue;
 import io.barnabas.broker.coordinator.transaction.PartitionLists;
 import io.barnabas.broker.coordinator.transaction.TimedOut;
+import io.barnabas.broker.coordinator.transaction.TransactionAccounts;
 import io.barnabas.broker.coordinator.transaction.TransactionConfig;
 import io.barnabas.broker.coordinator.transaction.TransactionRecords;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.shard.CoordinatorPools;
 import io.barnabas.broker.shard.Loads;
 import io.barnabas.broker.shard.ShardHost;
 import io.barnabas.broker.time.Timer;
@@ -34,6 +36,8 @@ import io.barnabas.protocol.message.AddPartitionsToTxnResponse;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.Message;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.runtime.HeapShare;
+import io.barnabas.storage.runtime.StatePool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +62,8 @@ public final class TransactionCoordinator {
     private final Supplier<MetadataImage> metadata;
     private final Partitions partitions;
     private final MarkerWriter markers;
+    private final StatePool ids;
+    private final StatePool transactions;
     private final ShardHost<TransactionShard> host;
 
     private TransactionCoordinator(
@@ -80,13 +86,23 @@ public final class TransactionCoordinator {
                 config.intValue("transactional.id.expiration.ms"),
                 config.intValue("transaction.remove.expired.transaction.cleanup.interval.ms"),
                 config.messageMaxBytes() - RecordBatch.HEADER_SIZE_BYTES);
+        var pools = new CoordinatorPools(TOPIC, cluster, partitions, clock);
+        this.ids = pools.create(
+                HeapShare.TRANSACTIONAL_IDS,
+                "transactional ids",
+                "Reuse ids, lower transactional.id.expiration.ms, or raise the heap of the brokers.");
+        this.transactions = pools.create(
+                HeapShare.OPEN_TRANSACTIONS,
+                "partitions in open transactions",
+                "End transactions sooner, or raise the heap of the brokers.");
         this.host = new ShardHost<>(
                 TOPIC,
-                () -> new TransactionShard(
+                memory -> new TransactionShard(
                         shardConfig,
                         () -> metadata.get().features().level(TRANSACTION_VERSION),
                         producerIds,
-                        () -> metadata.get().mirror().firstProducerId()),
+                        () -> metadata.get().mirror().firstProducerId(),
+                        new TransactionAccounts(memory.roomIn(ids), memory.roomIn(transactions))),
                 TransactionRecords::read,
                 partitions,
                 readers,
@@ -144,6 +160,11 @@ public final class TransactionCoordinator {
     /** {@link ShardHost#readAll}. */
     public <R> List<CompletableFuture<R>> readAll(Function<TransactionShard, R> query, Function<ErrorCode, R> failure) {
         return host.readAll(query, failure);
+    }
+
+    /** The memory of all transactional ids of this broker. */
+    public List<StatePool> pools() {
+        return List.of(ids, transactions);
     }
 
     /** How long loading partitions took. */

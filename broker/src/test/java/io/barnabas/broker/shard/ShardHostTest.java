@@ -145,7 +145,7 @@ class ShardHostTest {
         threads = world.threads();
         host = new ShardHost<>(
                 "counts",
-                Counter::new,
+                memory -> new Counter(),
                 LoggedRecords::read,
                 partitions,
                 threads::add,

@@ -130,7 +130,7 @@ class TransactionCoordinatorTest {
                 new InitProducerIdRequest().transactionalId(transactionalId).transactionTimeoutMs(60_000);
         var answer = coordinator.ask(
                 transactionalId,
-                (shard, now, pending) -> shard.initProducerId(now, request, pending),
+                (shard, now, pending) -> shard.initProducerId(now, "User:a", request, pending),
                 TransactionShard::refusedInit);
         world.runAll();
         return answer;

@@ -10,12 +10,19 @@ import java.util.concurrent.atomic.AtomicLong;
  * each check. Like the heap, the shares belong to the process. Any thread.
  */
 public enum HeapShare {
-    /** Groups with their members and committed offsets. */
-    GROUPS(32, true),
-    TRANSACTIONS(5, true),
+    /** Groups without their members: committed offsets, topologies and the lists of share partitions. */
+    GROUPS(21, true),
+    /** The members of groups, and offsets in open transactions. */
+    GROUP_MEMBERS(8, true),
+    TRANSACTIONAL_IDS(3, true),
+    /** The partitions of open transactions. */
+    OPEN_TRANSACTIONS(2, true),
     /** The producer state of all partitions. */
-    PRODUCERS(3, true),
-    SHARE_PARTITIONS(3, true),
+    PRODUCERS(6, true),
+    /** The keys of the share coordinator. */
+    SHARE_PARTITIONS(2, true),
+    /** The ranges of offsets in the state of share partitions. */
+    SHARE_RANGES(1, true),
     /** Parsed requests and their responses. */
     REQUESTS(9, false),
     /** Fetch sessions and share sessions. */

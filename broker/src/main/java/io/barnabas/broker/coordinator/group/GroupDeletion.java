@@ -33,6 +33,9 @@ import io.barnabas.protocol.message.OffsetDeleteResponse.OffsetDeleteResponseTop
  * them.
  */
 final class GroupDeletion {
+    /** The tombstones of all offsets of a shard might not fit into the heap at once. */
+    private static final int MAX_EXPIRY_RECORDS = 10_000;
+
     private final GroupConfig config;
     private final Groups groups;
     private final OffsetStore store;
@@ -134,10 +137,18 @@ final class GroupDeletion {
         builder.allowSplit();
     }
 
-    /** Removes offsets past their retention, and empty groups that have neither offsets nor open transactions left. */
-    void expire(DecisionBuilder builder) {
+    /**
+     * Removes offsets past their retention, and empty groups that have neither offsets nor open transactions left.
+     *
+     * @return false if it has stopped early, and must be called again
+     */
+    boolean expire(DecisionBuilder builder) {
+        builder.allowSplit();
         for (var group : groups.all()) {
             int before = builder.records().size();
+            if (before >= MAX_EXPIRY_RECORDS) {
+                return false;
+            }
             boolean nothingLeft = expireOffsets(group, builder);
             int expired = builder.records().size() - before;
             if (expired > 0) {
@@ -149,7 +160,7 @@ final class GroupDeletion {
                 group.tombstones().forEach(builder::record);
             }
         }
-        builder.allowSplit();
+        return true;
     }
 
     private boolean expireOffsets(Group group, DecisionBuilder builder) {

@@ -13,6 +13,7 @@ import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.Shard;
+import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.broker.coordinator.group.classic.ClassicProtocol;
 import io.barnabas.broker.coordinator.group.consumer.ConsumerHeartbeats;
 import io.barnabas.broker.coordinator.group.consumer.ConsumerProtocol;
@@ -25,6 +26,7 @@ import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.CommittedOffset;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
+import io.barnabas.broker.coordinator.group.state.GroupAccounts;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.GroupCounts;
 import io.barnabas.broker.coordinator.group.state.GroupProtocol;
@@ -34,9 +36,13 @@ import io.barnabas.broker.coordinator.group.topics.TopicHashes;
 import io.barnabas.broker.coordinator.group.topics.Topics;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.coordinator.ConsumerGroupMetadataKey;
+import io.barnabas.protocol.coordinator.GroupMetadataKey;
 import io.barnabas.protocol.coordinator.LegacyOffsetCommitValue;
 import io.barnabas.protocol.coordinator.OffsetCommitKey;
 import io.barnabas.protocol.coordinator.OffsetCommitValue;
+import io.barnabas.protocol.coordinator.ShareGroupMetadataKey;
+import io.barnabas.protocol.coordinator.StreamsGroupMetadataKey;
 import io.barnabas.protocol.message.ConsumerGroupDescribeResponse;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
@@ -74,8 +80,9 @@ public final class GroupShard implements Shard {
     private final Deadlines<Alarm> deadlines = new Deadlines<>();
     private final GroupCounts counts = new GroupCounts();
     private final Deadlines.Deadline<Alarm> retentionTimer = deadlines.timer("retention", new Alarm.RetentionCheck());
-    private final Groups groups = new Groups(deadlines, counts);
-    private final OffsetStore store = new OffsetStore(counts);
+    private final Groups groups;
+    private final OffsetStore store;
+    private final GroupAccounts accounts;
     private final Offsets offsets;
     private final GroupDeletion removals;
     private final Descriptions descriptions;
@@ -84,14 +91,14 @@ public final class GroupShard implements Shard {
     private final List<GroupProtocol> protocols = new ArrayList<>();
 
     /**
-     * Creates a shard with classic and consumer groups.
+     * Creates a shard with classic and consumer groups, and without a limit on its memory.
      *
      * @param topics the newest state of the cluster's topics
      * @param uuids random UUIDs in their usual text form, for member ids
      */
     public GroupShard(
             GroupConfig config, ConsumerGroupConfig consumerConfig, Supplier<Topics> topics, Supplier<String> uuids) {
-        this(config, consumerConfig, topics, uuids, List.of());
+        this(config, consumerConfig, topics, uuids, List.of(), GroupAccounts.unlimited());
     }
 
     /** @param further creates the protocols of further kinds of groups */
@@ -100,8 +107,12 @@ public final class GroupShard implements Shard {
             ConsumerGroupConfig consumerConfig,
             Supplier<Topics> topics,
             Supplier<String> uuids,
-            List<Function<ShardParts, GroupProtocol>> further) {
+            List<Function<ShardParts, GroupProtocol>> further,
+            GroupAccounts accounts) {
         this.config = config;
+        this.accounts = accounts;
+        this.groups = new Groups(deadlines, counts, accounts);
+        this.store = new OffsetStore(counts, accounts);
         this.offsets = new Offsets(config, groups, store);
         this.descriptions = new Descriptions(groups, consumerConfig, topics);
         var parts = new ShardParts(config, groups, deadlines, counts, topics, new TopicHashes(), uuids, this::write);
@@ -134,6 +145,41 @@ public final class GroupShard implements Shard {
                 return;
             }
         }
+    }
+
+    @Override
+    public int ownerOf(CoordinatorRecord record) {
+        String groupId = groupWithOwnerIn(record);
+        return groupId == null ? StateOwners.ANONYMOUS : accounts.ownerOf(groupId);
+    }
+
+    @Override
+    public void replayOwner(CoordinatorRecord record, int owner) {
+        String groupId = groupWithOwnerIn(record);
+        if (groupId != null) {
+            accounts.replayOwner(groupId, owner);
+        }
+    }
+
+    /** Compaction leaves each group one of these records at least. Returns null for the others. */
+    private static String groupWithOwnerIn(CoordinatorRecord record) {
+        if (record.isTombstone()) {
+            return null;
+        } else if (record.key() instanceof OffsetCommitKey key) {
+            return key.group();
+        } else if (record.key() instanceof GroupMetadataKey key) {
+            return key.group();
+        } else if (record.key() instanceof ConsumerGroupMetadataKey key) {
+            return key.groupId();
+        } else if (record.key() instanceof ShareGroupMetadataKey key) {
+            return key.groupId();
+        }
+        return record.key() instanceof StreamsGroupMetadataKey key ? key.groupId() : null;
+    }
+
+    /** The approximate heap size of a group with its members and offsets; 0 if it does not exist. */
+    public long heapBytesOf(String groupId) {
+        return accounts.bytesOf(groupId);
     }
 
     private void write(List<CoordinatorRecord> records, DecisionBuilder builder) {
@@ -209,9 +255,13 @@ public final class GroupShard implements Shard {
     private void handle(Alarm alarm, DecisionBuilder builder) {
         if (alarm instanceof Alarm.RetentionCheck) {
             int before = builder.records().size();
-            removals.expire(builder);
+            boolean isDone = removals.expire(builder);
             applyFrom(before, builder);
-            scheduleRetention(builder);
+            if (isDone) {
+                scheduleRetention(builder);
+            } else {
+                deadlines.schedule(retentionTimer, builder.steadyMs());
+            }
         } else {
             protocols.forEach(protocol -> protocol.onAlarm(alarm, builder));
         }
@@ -263,6 +313,7 @@ public final class GroupShard implements Shard {
     public Decision heartbeat(
             Moment now, Caller caller, ConsumerGroupHeartbeatRequest request, String regexFlaw, Pending pending) {
         var builder = new DecisionBuilder(now);
+        accounts.use(request.groupId(), caller.principal());
         consumer.heartbeat(caller, request, regexFlaw, pending, builder);
         return builder.decision();
     }
@@ -273,6 +324,7 @@ public final class GroupShard implements Shard {
      */
     public Decision join(Moment now, Caller caller, JoinGroupRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
+        accounts.use(request.groupId(), caller.principal());
         if (caller.apiVersion() == 0) {
             // Version 0 has no rebalance timeout.
             request.rebalanceTimeoutMs(request.sessionTimeoutMs());
@@ -320,6 +372,7 @@ public final class GroupShard implements Shard {
     /** @param request has the names of its topics, and their ids where they are known */
     public Decision commitOffsets(Moment now, Caller caller, OffsetCommitRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
+        accounts.use(request.groupId(), caller.principal());
         offsets.commit(caller, request, pending, builder);
         counts.add(GroupCounts.Count.OFFSET_COMMITS, builder.records().size());
         return applied(builder);
@@ -331,8 +384,10 @@ public final class GroupShard implements Shard {
      *
      * @param request the TxnOffsetCommit in the form of an OffsetCommit, with the names and ids of its topics
      */
-    public Decision commitOffsetsInTransaction(Moment now, OffsetCommitRequest request, Pending pending) {
+    public Decision commitOffsetsInTransaction(
+            Moment now, String principal, OffsetCommitRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
+        accounts.use(request.groupId(), principal);
         offsets.commitInTransaction(request, pending, builder);
         counts.add(GroupCounts.Count.OFFSET_COMMITS, builder.records().size());
         return builder.decision();

@@ -11,6 +11,7 @@ import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Shard;
+import io.barnabas.broker.coordinator.StateRoom;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.coordinator.ShareSnapshotKey;
 import io.barnabas.protocol.coordinator.ShareSnapshotValue;
@@ -30,8 +31,18 @@ public final class ShareShard implements Shard {
     private static final StateAnswer UNKNOWN_PARTITION = StateAnswer.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     private static final int BYTES_PER_KEY = 300;
 
+    /** Approximate heap size of a key with its state, without the group id and the ranges of offsets. */
+    private static final int HEAP_BYTES_PER_KEY = 200;
+
+    private static final int HEAP_BYTES_PER_RANGE = 40;
+
+    /** So many ranges are never refused, so that a group that acknowledges in order always goes on. */
+    private static final int FREE_RANGES = 8;
+
     private final Config config;
     private final Predicate<ShareKey> exists;
+    private final StateRoom keyRoom;
+    private final StateRoom rangeRoom;
     private final Map<ShareKey, Entry> entries = new LinkedHashMap<>();
     private long keyBytes;
     private long replayed;
@@ -45,21 +56,31 @@ public final class ShareShard implements Shard {
      */
     public record Config(int updatesPerSnapshot, long pruneIntervalMs, int maxRecordBytes, long maxKeyBytes) {}
 
-    private static final class Entry {
+    private final class Entry {
+        /** The principal is not known here, so the memory is counted by group. */
+        private final int owner;
+
         private StoredState state = StoredState.NONE;
         private int snapshotEpoch = -1;
         private int updates;
         /** The newest leader epoch so far. The one in the state is 0 again after an initialization. */
         private int newestLeaderEpoch;
 
+        Entry(ShareKey key) {
+            owner = key.groupId().hashCode();
+        }
+
         void set(StoredState next) {
+            rangeRoom.add(owner, bytesOfRanges(next.batches()) - bytesOfRanges(state.batches()));
             state = next;
             newestLeaderEpoch = Math.max(newestLeaderEpoch, next.leaderEpoch());
         }
     }
 
     /** Takes a test whether the newest committed metadata has the partition of a key. */
-    public ShareShard(Config config, Predicate<ShareKey> exists) {
+    public ShareShard(Config config, Predicate<ShareKey> exists, StateRoom keyRoom, StateRoom rangeRoom) {
+        this.keyRoom = keyRoom;
+        this.rangeRoom = rangeRoom;
         this.config = config;
         this.exists = exists;
     }
@@ -111,6 +132,10 @@ public final class ShareShard implements Shard {
             return invalid("The share coordinator has no memory for a further share partition. Delete share groups, or"
                     + " raise the heap of the brokers.");
         }
+        int owner = call.key().groupId().hashCode();
+        if (entry == null && !keyRoom.admits(owner, heapBytes(call.key()), false)) {
+            return invalid(keyRoom.refuse(owner, "the share group " + call.key().groupId()));
+        }
         entry = entryOf(call.key());
         entry.set(new StoredState(
                 call.stateEpoch(), 0, call.startOffset(), call.startOffset() == -1 ? -1 : 0, List.of()));
@@ -123,7 +148,8 @@ public final class ShareShard implements Shard {
     private Entry entryOf(ShareKey key) {
         var entry = entries.get(key);
         if (entry == null) {
-            entry = new Entry();
+            entry = new Entry(key);
+            keyRoom.add(entry.owner, heapBytes(key));
             entries.put(new ShareKey(key.groupId().intern(), key.topicId(), key.partition()), entry);
             keyBytes += bytes(key);
         }
@@ -131,9 +157,25 @@ public final class ShareShard implements Shard {
     }
 
     private boolean remove(ShareKey key) {
-        boolean removed = entries.remove(key) != null;
-        keyBytes -= removed ? bytes(key) : 0;
-        return removed;
+        var removed = entries.remove(key);
+        if (removed != null) {
+            uncount(key, removed);
+        }
+        return removed != null;
+    }
+
+    private void uncount(ShareKey key, Entry entry) {
+        keyBytes -= bytes(key);
+        keyRoom.add(entry.owner, -heapBytes(key));
+        rangeRoom.add(entry.owner, -bytesOfRanges(entry.state.batches()));
+    }
+
+    private static long heapBytes(ShareKey key) {
+        return HEAP_BYTES_PER_KEY + (long) key.groupId().length();
+    }
+
+    private static long bytesOfRanges(List<StateBatch> ranges) {
+        return (long) HEAP_BYTES_PER_RANGE * Math.max(0, ranges.size() - FREE_RANGES);
     }
 
     /** Each snapshot repeats the group id. */
@@ -198,6 +240,11 @@ public final class ShareShard implements Shard {
             return invalid("The state would have " + ranges + " ranges of offsets, more than fit into a record of "
                     + config.maxRecordBytes() + " bytes (message.max.bytes).");
         }
+        long growth = bytesOfRanges(merged.batches()) - bytesOfRanges(old.batches());
+        if (growth > 0 && !rangeRoom.admits(entry.owner, growth, false)) {
+            return invalid(rangeRoom.refuse(
+                    entry.owner, "the share group " + call.key().groupId()));
+        }
         entry.set(new StoredState(
                 old.stateEpoch(), old.leaderEpoch(), startOffset, completeCount(old, call), merged.batches()));
         // Kafka would come to another state if it replayed this change as an update.
@@ -258,11 +305,12 @@ public final class ShareShard implements Shard {
 
     private void dropDeleted(DecisionBuilder out) {
         out.allowSplit();
-        for (var keys = entries.keySet().iterator(); keys.hasNext(); ) {
-            var key = keys.next();
+        for (var all = entries.entrySet().iterator(); all.hasNext(); ) {
+            var next = all.next();
+            var key = next.getKey();
             if (!exists.test(key)) {
-                keys.remove();
-                keyBytes -= bytes(key);
+                uncount(key, next.getValue());
+                all.remove();
                 out.record(ShareStateRecords.tombstone(key));
             }
         }

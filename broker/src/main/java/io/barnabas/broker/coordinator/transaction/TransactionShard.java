@@ -17,6 +17,7 @@ import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.Shard;
+import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.coordinator.TransactionLogKey;
@@ -49,6 +50,7 @@ public final class TransactionShard implements Shard {
     private final Supplier<Short> transactionVersion;
     private final LongSupplier producerIds;
     private final LongSupplier firstProducerId;
+    private final TransactionAccounts accounts;
     private final Map<String, TransactionalId> ids = new HashMap<>();
     private final Deadlines<Consumer<DecisionBuilder>> deadlines = new Deadlines<>();
     private final Endings endings = new Endings(deadlines, this::complete);
@@ -68,7 +70,9 @@ public final class TransactionShard implements Shard {
             TransactionConfig config,
             Supplier<Short> transactionVersion,
             LongSupplier producerIds,
-            LongSupplier firstProducerId) {
+            LongSupplier firstProducerId,
+            TransactionAccounts accounts) {
+        this.accounts = accounts;
         this.config = config;
         this.transactionVersion = transactionVersion;
         this.producerIds = producerIds;
@@ -78,11 +82,30 @@ public final class TransactionShard implements Shard {
     @Override
     public void replay(CoordinatorRecord record, long producerId) {
         String name = ((TransactionLogKey) record.key()).transactionalId();
-        if (record.isTombstone()) {
-            ids.remove(name);
-        } else {
-            ids.put(name, new TransactionalId(name, (TransactionLogValue) record.value()));
+        accounts.remove(ids.remove(name));
+        if (!record.isTombstone()) {
+            var id = new TransactionalId(name, (TransactionLogValue) record.value());
+            ids.put(name, id);
+            accounts.add(id, StateOwners.ANONYMOUS);
         }
+    }
+
+    @Override
+    public int ownerOf(CoordinatorRecord record) {
+        var id = idOf(record);
+        return id == null ? StateOwners.ANONYMOUS : id.owner();
+    }
+
+    @Override
+    public void replayOwner(CoordinatorRecord record, int owner) {
+        var id = idOf(record);
+        if (id != null) {
+            accounts.transfer(id, owner);
+        }
+    }
+
+    private TransactionalId idOf(CoordinatorRecord record) {
+        return ids.get(((TransactionLogKey) record.key()).transactionalId());
     }
 
     /** Does nothing, because the records of this shard are never part of a transaction. */
@@ -124,15 +147,17 @@ public final class TransactionShard implements Shard {
      * Handles an InitProducerId that names a transactional id. If a transaction is open, it is aborted first.
      * Precondition: the request's timeout is allowed.
      */
-    public Decision initProducerId(Moment now, InitProducerIdRequest request, Pending pending) {
+    public Decision initProducerId(Moment now, String principal, InitProducerIdRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
-        initProducerId(request, pending, builder);
+        initProducerId(principal, request, pending, builder);
         return builder.decision();
     }
 
-    private void initProducerId(InitProducerIdRequest request, Pending pending, DecisionBuilder builder) {
+    private void initProducerId(
+            String principal, InitProducerIdRequest request, Pending pending, DecisionBuilder builder) {
         var id = ids.get(request.transactionalId());
-        var error = id == null ? create(request, builder) : restart(id, request, pending, builder);
+        var error =
+                id == null ? create(principal, request, builder) : restart(id, principal, request, pending, builder);
         if (error == ErrorCode.NONE) {
             id = ids.get(request.transactionalId());
             builder.reply(
@@ -151,13 +176,17 @@ public final class TransactionShard implements Shard {
                 .producerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
     }
 
-    private ErrorCode create(InitProducerIdRequest request, DecisionBuilder builder) {
+    private ErrorCode create(String principal, InitProducerIdRequest request, DecisionBuilder builder) {
+        if (!accounts.admitsId(request.transactionalId(), principal)) {
+            return ErrorCode.POLICY_VIOLATION;
+        }
         long producerId = producerIds.getAsLong();
         if (producerId == RecordBatch.NO_PRODUCER_ID) {
             return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
         }
         var id = new TransactionalId(request.transactionalId(), producerId);
         ids.put(id.name(), id);
+        accounts.add(id, StateOwners.of(principal));
         id.raiseEpoch(false);
         id.start(request.transactionTimeoutMs(), builder.epochMs());
         write(id, builder);
@@ -166,11 +195,15 @@ public final class TransactionShard implements Shard {
 
     /** Returns null if the response has to wait. */
     private ErrorCode restart(
-            TransactionalId id, InitProducerIdRequest request, Pending pending, DecisionBuilder builder) {
+            TransactionalId id,
+            String principal,
+            InitProducerIdRequest request,
+            Pending pending,
+            DecisionBuilder builder) {
         if (id.state().isPrepared()) {
             endings.await(
                     id,
-                    later -> initProducerId(request, pending, later),
+                    later -> initProducerId(principal, request, pending, later),
                     later -> later.reply(pending, refusedInit(ErrorCode.CONCURRENT_TRANSACTIONS)),
                     builder);
             return null;
@@ -183,7 +216,7 @@ public final class TransactionShard implements Shard {
         }
         if (open) {
             return abortByCoordinator(id, builder)
-                    ? restart(id, request, pending, builder)
+                    ? restart(id, principal, request, pending, builder)
                     : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
         }
         boolean mayRepeat = claim == TransactionalId.Claim.CURRENT;
@@ -198,6 +231,8 @@ public final class TransactionShard implements Shard {
                 id.raiseEpoch(mayRepeat);
             }
         }
+        accounts.transactionEnded(id);
+        accounts.use(id, principal);
         id.start(request.transactionTimeoutMs(), builder.epochMs());
         write(id, builder);
         return ErrorCode.NONE;
@@ -253,6 +288,9 @@ public final class TransactionShard implements Shard {
         }
         if (!TransactionRecords.fits(id, partitions, config.maxRecordBytes())) {
             return ErrorCode.UNKNOWN_SERVER_ERROR;
+        }
+        if (!accounts.tryAdd(id, partitions)) {
+            return ErrorCode.COORDINATOR_NOT_AVAILABLE;
         }
         id.add(partitions, version, builder.epochMs());
         write(id, builder);
@@ -387,8 +425,7 @@ public final class TransactionShard implements Shard {
         stopTimeout(id);
         id.prepare(commit, version, next, builder.epochMs());
         if (id.partitions().isEmpty()) {
-            id.complete(builder.epochMs());
-            write(id, builder);
+            complete(id, builder);
         } else {
             write(id, builder);
             endings.begin(id, builder);
@@ -425,6 +462,7 @@ public final class TransactionShard implements Shard {
 
     private void complete(TransactionalId id, DecisionBuilder builder) {
         id.complete(builder.epochMs());
+        accounts.transactionEnded(id);
         write(id, builder);
     }
 
@@ -476,6 +514,7 @@ public final class TransactionShard implements Shard {
                 return false;
             }
             builder.record(TransactionRecords.tombstone(id.name()));
+            accounts.remove(id);
             return true;
         });
         deadlines.schedule(expiryCheck, builder.steadyMsIn(config.expirationCheckIntervalMs()));

@@ -40,6 +40,8 @@ final class TransactionalId {
     private long startedMs = -1;
     private long updatedMs;
     private short clientVersion;
+    private int owner;
+    private long countedBytes;
 
     /** How the producer in an InitProducerId request relates to the current producer. */
     enum Claim {
@@ -241,5 +243,23 @@ final class TransactionalId {
     /** 2 if the current or last transaction has its own epoch (KIP-890); otherwise 0. */
     short clientVersion() {
         return clientVersion;
+    }
+
+    /** For whom {@link TransactionAccounts} counts this id. */
+    int owner() {
+        return owner;
+    }
+
+    void owner(int next) {
+        owner = next;
+    }
+
+    /** What {@link TransactionAccounts} has counted for the open transaction. */
+    long countedBytes() {
+        return countedBytes;
+    }
+
+    void countedBytes(long next) {
+        countedBytes = next;
     }
 }

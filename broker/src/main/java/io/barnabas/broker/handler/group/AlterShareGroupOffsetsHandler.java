@@ -77,11 +77,12 @@ final class AlterShareGroupOffsetsHandler implements Handler<AlterShareGroupOffs
                 allowed.topics().add(topic);
             }
         }
+        var caller = GroupHandlers.caller(context);
         return coordinator
                 .askToWrite(
                         request.groupId(),
                         (shard, now, pending) ->
-                                shard.protocol(ShareProtocol.class).alterOffsets(now, allowed, pending),
+                                shard.protocol(ShareProtocol.class).alterOffsets(now, caller, allowed, pending),
                         error -> failure(context, request, error))
                 .thenApply(response -> {
                     if (response.errorCode() == ErrorCode.NONE.code()) {

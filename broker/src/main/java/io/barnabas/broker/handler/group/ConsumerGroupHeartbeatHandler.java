@@ -63,9 +63,6 @@ final class ConsumerGroupHeartbeatHandler implements Handler<ConsumerGroupHeartb
                 }
             }
         }
-        if (!coordinator.memberMemory().hasRoomFor(request)) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.COORDINATOR_NOT_AVAILABLE));
-        }
         var caller = GroupHandlers.caller(context);
         var refusal = GroupShard.check(coordinator.consumerConfig(), caller, request);
         if (refusal.isPresent()) {

@@ -51,7 +51,8 @@ public final class GroupHandlers {
                 context.apiVersion(),
                 context.clientId() == null ? "" : context.clientId(),
                 context.clientAddress().toString(),
-                topic -> context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+                topic -> context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic),
+                context.principal().text());
     }
 
     /** Completes with the results of all futures, in the same order. */

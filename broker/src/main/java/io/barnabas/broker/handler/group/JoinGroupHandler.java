@@ -49,9 +49,6 @@ final class JoinGroupHandler implements Handler<JoinGroupRequest> {
     public CompletionStage<JoinGroupResponse> handle(RequestContext context, JoinGroupRequest request) {
         var caller = GroupHandlers.caller(context);
         var refusal = GroupShard.check(coordinator.config(), request);
-        if (refusal == ErrorCode.NONE && !coordinator.memberMemory().hasRoomFor(request)) {
-            refusal = ErrorCode.COORDINATOR_NOT_AVAILABLE;
-        }
         CompletableFuture<JoinGroupResponse> answer = refusal != ErrorCode.NONE
                 ? CompletableFuture.completedFuture(
                         new JoinGroupResponse().memberId(request.memberId()).errorCode(refusal.code()))

@@ -53,9 +53,6 @@ final class SyncGroupHandler implements Handler<SyncGroupRequest> {
         if (request.groupId().isEmpty()) {
             return CompletableFuture.completedFuture(refused(ErrorCode.INVALID_GROUP_ID));
         }
-        if (!coordinator.memberMemory().hasRoomFor(request)) {
-            return CompletableFuture.completedFuture(refused(ErrorCode.COORDINATOR_NOT_AVAILABLE));
-        }
         return coordinator.ask(
                 request.groupId(),
                 (shard, now, pending) -> shard.sync(now, request, pending),

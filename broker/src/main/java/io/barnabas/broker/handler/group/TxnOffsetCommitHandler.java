@@ -82,6 +82,7 @@ final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequest> {
             return CompletableFuture.completedFuture(response(version, topics.withRefused(refused)));
         }
         var producer = new TransactionalCommits.Producer(
+                context.principal().text(),
                 request.transactionalId(),
                 request.producerId(),
                 request.producerEpoch(),

@@ -85,7 +85,8 @@ final class InitProducerIdHandler implements Handler<InitProducerIdRequest> {
                 .handle((done, failure) -> null)
                 .thenCompose(ready -> coordinator.ask(
                         request.transactionalId(),
-                        (shard, now, pending) -> shard.initProducerId(now, request, pending),
+                        (shard, now, pending) ->
+                                shard.initProducerId(now, context.principal().text(), request, pending),
                         TransactionShard::refusedInit))
                 .thenApply(response -> response.errorCode(
                         Fenced.code(response.errorCode(), context.apiVersion() >= FIRST_VERSION_WITH_FENCED)));

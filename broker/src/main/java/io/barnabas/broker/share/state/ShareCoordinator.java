@@ -23,6 +23,7 @@ import io.barnabas.broker.coordinator.share.StateAnswer;
 import io.barnabas.broker.coordinator.share.StateCall;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.shard.CoordinatorPools;
 import io.barnabas.broker.shard.ShardHost;
 import io.barnabas.broker.telemetry.Family;
 import io.barnabas.broker.time.Timer;
@@ -32,6 +33,8 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.runtime.HeapShare;
+import io.barnabas.storage.runtime.StatePool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +54,8 @@ public final class ShareCoordinator {
     private final Partitions partitions;
     private final Executor readers;
     private final Clock clock;
+    private final StatePool keys;
+    private final StatePool ranges;
     private final ShardHost<ShareShard> host;
     private final WriteTimes writes = new WriteTimes();
     private final Map<Integer, Long> prunedOffsets = new ConcurrentHashMap<>();
@@ -74,10 +79,19 @@ public final class ShareCoordinator {
                 config.intValue("share.coordinator.snapshot.update.records.per.snapshot"),
                 config.intValue("share.coordinator.state.topic.prune.interval.ms"),
                 config.messageMaxBytes() - RecordBatch.HEADER_SIZE_BYTES,
-                Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 8 / configuredPartitions));
+                Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 24));
+        var pools = new CoordinatorPools(TOPIC, cluster, partitions, clock);
+        this.keys = pools.create(
+                HeapShare.SHARE_PARTITIONS,
+                "share partitions",
+                "Delete share groups, or raise the heap of the brokers.");
+        this.ranges = pools.create(
+                HeapShare.SHARE_RANGES,
+                "gaps between acknowledged records",
+                "Acknowledge the oldest records, or raise the heap of the brokers.");
         this.host = new ShardHost<>(
                 TOPIC,
-                () -> new ShareShard(shardConfig, this::exists),
+                memory -> new ShareShard(shardConfig, this::exists, memory.roomIn(keys), memory.roomIn(ranges)),
                 ShareStateRecords::read,
                 partitions,
                 readers,
@@ -115,6 +129,11 @@ public final class ShareCoordinator {
     /** The partition to which a key belongs, even if the topic does not exist yet. */
     int partitionOf(ShareKey key) {
         return cluster.partitionOf(TOPIC, key.toString(), configuredPartitions);
+    }
+
+    /** The memory of all share partitions that this broker coordinates. */
+    public List<StatePool> pools() {
+        return List.of(keys, ranges);
     }
 
     /** How long a call may wait for its commit. */

@@ -49,14 +49,14 @@ final class ShareDriver {
 
     /** Rebuilds a shard from the log. Each record is encoded and decoded. */
     GroupShard rebuilt() {
-        var config = new ShareGroupConfig(
-                MAX_SIZE, id -> new Pace(SESSION_MS, INTERVAL_MS, 1_000), bytes -> bytes <= roomBytes);
+        var config = new ShareGroupConfig(MAX_SIZE, id -> new Pace(SESSION_MS, INTERVAL_MS, 1_000));
         var rebuilt = new GroupShard(
                 ShardDriver.config(10),
                 ShardDriver.consumerConfig(10, ConsumerGroupConfig.Migration.BIDIRECTIONAL),
                 () -> topics,
                 () -> "u",
-                List.of(parts -> new ShareProtocol(parts, config)));
+                List.of(parts -> new ShareProtocol(parts, config)),
+                FreeBytes.accounts(() -> roomBytes));
         for (var record : log) {
             rebuilt.replay(LoggedRecords.read(record.encodedKey(), record.encodedValue()), RecordBatch.NO_PRODUCER_ID);
         }
@@ -153,7 +153,7 @@ final class ShareDriver {
                         .partitionIndex(partition)
                         .startOffset(offset));
         var request = new AlterShareGroupOffsetsRequest().groupId(GROUP).topics(List.of(asked));
-        return ask(call -> share().alterOffsets(now(), request, call));
+        return ask(call -> share().alterOffsets(now(), CALLER, request, call));
     }
 
     Call deleteOffsets(String topic) {

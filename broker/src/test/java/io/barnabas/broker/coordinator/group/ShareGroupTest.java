@@ -339,7 +339,8 @@ class ShareGroupTest {
     void aTransactionCannotCommitOffsetsToAShareGroup() {
         driver.alter("t", 0, 0);
         var request = ShardDriver.commitRequest("", -1, "t", 0, 7);
-        var call = driver.ask(pending -> driver.shard.commitOffsetsInTransaction(driver.now(), request, pending));
+        var call = driver.ask(
+                pending -> driver.shard.commitOffsetsInTransaction(driver.now(), "User:a", request, pending));
         assertEquals(ErrorCode.GROUP_ID_NOT_FOUND, call.error());
     }
 

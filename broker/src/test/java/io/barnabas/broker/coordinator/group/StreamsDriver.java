@@ -52,14 +52,14 @@ final class StreamsDriver {
                 Integer.MAX_VALUE,
                 true,
                 group -> new StreamsConfig.OfGroup(
-                        SESSION_MS, INTERVAL_MS, 0, initialDelayMs, standbys, 60_000, 10_000, List.of()),
-                bytes -> bytes <= freeBytes);
+                        SESSION_MS, INTERVAL_MS, 0, initialDelayMs, standbys, 60_000, 10_000, List.of()));
         shard = new GroupShard(
                 ShardDriver.config(Integer.MAX_VALUE),
                 ShardDriver.consumerConfig(Integer.MAX_VALUE, ConsumerGroupConfig.Migration.BIDIRECTIONAL),
                 () -> topics,
                 () -> "unused",
-                List.of(parts -> new StreamsProtocol(parts, config)));
+                List.of(parts -> new StreamsProtocol(parts, config)),
+                FreeBytes.accounts(() -> freeBytes));
         for (var record : log) {
             shard.replay(LoggedRecords.read(record.encodedKey(), record.encodedValue()), RecordBatch.NO_PRODUCER_ID);
         }

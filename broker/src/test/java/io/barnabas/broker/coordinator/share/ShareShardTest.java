@@ -17,6 +17,7 @@ import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Moment;
+import io.barnabas.broker.coordinator.StateRoom;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.coordinator.ShareSnapshotKey;
@@ -43,8 +44,11 @@ class ShareShardTest {
     private ShareShard shard = loaded();
 
     private ShareShard loaded() {
-        var loaded =
-                new ShareShard(new ShareShard.Config(5, PRUNE_MS, 2_000, 1_000), key -> topics.contains(key.topicId()));
+        var loaded = new ShareShard(
+                new ShareShard.Config(5, PRUNE_MS, 2_000, 1_000),
+                key -> topics.contains(key.topicId()),
+                StateRoom.UNLIMITED,
+                StateRoom.UNLIMITED);
         for (var record : log.subList(logStart, log.size())) {
             loaded.replay(ShareStateRecords.read(record.encodedKey(), record.encodedValue()), -1);
         }

@@ -111,7 +111,7 @@ final class SimulatedProducer {
                 .producerId(lastId)
                 .producerEpoch(lastEpoch);
         this.<InitProducerIdResponse>call(
-                call -> world.ask((shard, now) -> shard.initProducerId(now, request, call), call),
+                call -> world.ask((shard, now) -> shard.initProducerId(now, "User:a", request, call), call),
                 response -> {
                     var error = ErrorCode.of(response.errorCode());
                     if (error == ErrorCode.NONE) {

@@ -113,7 +113,8 @@ final class SimulatedTransactions {
                 config,
                 () -> transactionVersion,
                 () -> !peace && random.nextInt(4) == 0 ? -1 : nextProducerId++,
-                () -> firstProducerId);
+                () -> firstProducerId,
+                TransactionAccounts.unlimited());
         log.forEach(record -> shard.replay(
                 TransactionRecords.read(record.encodedKey(), record.encodedValue()), RecordBatch.NO_PRODUCER_ID));
         take(shard.loaded(now()));

@@ -53,7 +53,8 @@ class TransactionShardTest {
                 new TransactionConfig(CHECK_MS, WEEK_MS, HOUR_MS, 1_000),
                 () -> transactionVersion,
                 () -> nextProducerId < 0 ? -1 : nextProducerId++,
-                () -> firstProducerId);
+                () -> firstProducerId,
+                TransactionAccounts.unlimited());
         log.forEach(record -> shard.replay(
                 TransactionRecords.read(record.encodedKey(), record.encodedValue()), RecordBatch.NO_PRODUCER_ID));
         take(shard.loaded(now()));
@@ -83,7 +84,7 @@ class TransactionShardTest {
     private Call init() {
         var call = new Call();
         var request = new InitProducerIdRequest().transactionalId("a").transactionTimeoutMs(TIMEOUT_MS);
-        take(shard.initProducerId(now(), request, call));
+        take(shard.initProducerId(now(), "User:a", request, call));
         return call;
     }
 
@@ -164,7 +165,7 @@ class TransactionShardTest {
                 .producerEpoch(old.producerEpoch());
         for (int attempt = 0; attempt < 2; attempt++) {
             var call = new Call();
-            take(shard.initProducerId(now(), request, call));
+            take(shard.initProducerId(now(), "User:a", request, call));
             assertEquals(
                     new InitProducerIdResponse().producerId(firstProducerId).producerEpoch((short) 0), call.answer);
         }

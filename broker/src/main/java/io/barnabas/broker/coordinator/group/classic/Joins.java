@@ -8,6 +8,7 @@ import io.barnabas.broker.coordinator.group.records.GroupRecords;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.Cause;
 import io.barnabas.broker.coordinator.group.state.ClassicGroup;
+import io.barnabas.broker.coordinator.group.state.GroupAccounts;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.broker.coordinator.group.state.Member;
@@ -21,6 +22,7 @@ import io.barnabas.protocol.message.JoinGroupResponse;
 public final class Joins {
     private static final String UNKNOWN_MEMBER = "";
     private static final int MAX_ID_PREFIX_CHARS = 1_000;
+    private static final int USUAL_TYPE_CHARS = 16;
     private static final short FIRST_VERSION_THAT_KNOWS_ITS_ID = 4;
     private static final short FIRST_VERSION_THAT_SKIPS_ASSIGNMENT = 9;
 
@@ -51,6 +53,10 @@ public final class Joins {
             refuse(pending, request.memberId(), ErrorCode.UNKNOWN_MEMBER_ID, builder);
             return;
         }
+        if (!hasMemoryFor(group, caller, request)) {
+            refuse(pending, request.memberId(), ErrorCode.COORDINATOR_NOT_AVAILABLE, builder);
+            return;
+        }
         if (group == null && former != null) {
             writer.write(former.tombstones(), builder);
         }
@@ -72,6 +78,29 @@ public final class Joins {
         if (created && builder.records().size() == before) {
             builder.record(GroupRecords.newGroup(group));
         }
+    }
+
+    /** @param group null if the request creates it */
+    private boolean hasMemoryFor(ClassicGroup group, Caller caller, JoinGroupRequest request) {
+        String instanceId = request.groupInstanceId();
+        Member known = null;
+        if (group != null) {
+            var members = group.members();
+            known = members.get(instanceId == null ? request.memberId() : members.idOfStatic(instanceId));
+        }
+        long memberBytes = Member.bytesOf(request.protocols());
+        if (known == null) {
+            memberBytes += Member.OBJECT_BYTES
+                    + Member.bytesOfTexts(request.groupId(), caller.clientId(), instanceId, request.protocolType());
+        } else {
+            memberBytes -= Member.bytesOf(known.protocols());
+        }
+        // An empty group takes the protocol type of its next member. A usual one never keeps that member out.
+        boolean bringsLongType = known == null
+                && request.protocolType().length() > USUAL_TYPE_CHARS
+                && (group == null || !request.protocolType().equals(group.protocolType()));
+        long storedBytes = bringsLongType ? GroupAccounts.bytesOfName(request.protocolType()) : 0;
+        return groups.accounts().refusalOf(request.groupId(), storedBytes, memberBytes) == null;
     }
 
     private boolean hasRoomFor(ClassicGroup group, String memberId) {

@@ -45,6 +45,10 @@ public final class Syncs {
         switch (group.state()) {
             case PREPARING_REBALANCE -> refuse(pending, ErrorCode.REBALANCE_IN_PROGRESS, builder);
             case COMPLETING_REBALANCE -> {
+                if (group.members().isLeader(member.id()) && !hasMemoryFor(group, request)) {
+                    refuse(pending, ErrorCode.COORDINATOR_NOT_AVAILABLE, builder);
+                    return;
+                }
                 // An earlier SyncGroup of the member may still be waiting. The client has given it up, but every
                 // request must get a response.
                 group.answerSync(
@@ -77,6 +81,17 @@ public final class Syncs {
         boolean consistent = agree(request.protocolType(), group.protocolType())
                 && agree(request.protocolName(), group.protocolName());
         return consistent ? ErrorCode.NONE : ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
+    }
+
+    private boolean hasMemoryFor(ClassicGroup group, SyncGroupRequest request) {
+        long growth = 0;
+        for (var assignment : request.assignments()) {
+            growth += assignment.assignment().length;
+        }
+        for (var member : group.members()) {
+            growth -= member.assignment().length;
+        }
+        return groups.accounts().refusalOf(group.id(), 0, growth) == null;
     }
 
     private static boolean agree(String given, String known) {

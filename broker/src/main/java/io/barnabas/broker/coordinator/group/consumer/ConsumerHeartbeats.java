@@ -276,6 +276,12 @@ public final class ConsumerHeartbeats {
         if (tooLarge != null) {
             return tooLarge;
         }
+        var noMemory = records.all().isEmpty()
+                ? null
+                : groups.accounts().refusalOf(group.id(), 0, group.growthBy(records.all()));
+        if (noMemory != null) {
+            return noMemory;
+        }
         if (upgraded != null) {
             Upgrade.dismissWaiters(upgraded, builder);
         }

@@ -108,6 +108,14 @@ public final class MixedGroups {
         var after = before.with(profile(before.profile(), caller, request, subscription));
         var update = new MemberUpdate(group, before, after, rules, topics.get(), records, builder);
         update.subscribe(false);
+        if (groups.accounts().refusalOf(group.id(), 0, group.growthBy(records.all())) != null) {
+            builder.reply(
+                    pending,
+                    new JoinGroupResponse()
+                            .memberId(request.memberId())
+                            .errorCode(ErrorCode.COORDINATOR_NOT_AVAILABLE.code()));
+            return;
+        }
         var owned = EmbeddedProtocol.owned(subscription, topics.get());
         // If a static member rejoins under its own id, {@code former} is that member itself.
         if (former != null && downgrade.isDueWhenReplaced(group, former)) {
@@ -126,13 +134,17 @@ public final class MixedGroups {
             var groupBefore = ConsumerRebalances.Before.of(group);
             boolean wasMember = group.member(memberId) != null;
             update.advance(owned);
-            var tooLarge = rules.tooLarge(records);
-            if (tooLarge != null) {
+            var refusal = rules.tooLarge(records);
+            if (refusal == null) {
+                // Now the records have the new target assignment, too.
+                refusal = groups.accounts().refusalOf(group.id(), 0, group.growthBy(records.all()));
+            }
+            if (refusal != null) {
                 builder.reply(
                         pending,
                         new JoinGroupResponse()
                                 .memberId(memberId)
-                                .errorCode(tooLarge.error().code()));
+                                .errorCode(refusal.error().code()));
                 return;
             }
             writer.write(records.all(), builder);

@@ -14,6 +14,7 @@ import io.barnabas.broker.coordinator.group.state.Alarm;
 import io.barnabas.broker.coordinator.group.state.ClassicGroup;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroup;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig;
+import io.barnabas.broker.coordinator.group.state.GroupAccounts;
 import io.barnabas.broker.coordinator.group.state.GroupCounts;
 import io.barnabas.broker.coordinator.group.state.Groups;
 import io.barnabas.broker.coordinator.group.state.Member;
@@ -120,7 +121,7 @@ public final class Upgrade {
         targets.forEach((id, target) -> conversion.progress(id, progress(target, epoch)));
         records.addAll(conversion.all());
 
-        var converted = new Groups(deadlines, new GroupCounts());
+        var converted = new Groups(deadlines, new GroupCounts(), GroupAccounts.unlimited());
         var replay = new ConsumerReplay(converted);
         conversion.all().forEach(replay::replay);
         var made = converted.consumer(group.id());

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 import io.barnabas.broker.coordinator.group.state.CommittedOffset;
+import io.barnabas.broker.coordinator.group.state.GroupAccounts;
 import io.barnabas.broker.coordinator.group.state.GroupCounts;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -18,15 +19,29 @@ import io.barnabas.protocol.record.RecordBatch;
  * records and transaction markers change it, in the log's order.
  */
 public final class OffsetStore {
-    private final Map<String, GroupOffsets<Entry>> committed = new HashMap<>();
+    /** Approximate heap size of a committed offset without its metadata. */
+    private static final int OFFSET_BYTES = 88;
+
+    /** The same for an offset in an open transaction. */
+    private static final int UNCOMMITTED_BYTES = 700;
+
+    /** Metadata counts in these steps, so that it can vary a little when there is no room left. */
+    private static final int METADATA_STEP_BYTES = 32;
+
+    /** Each record of an offset repeats the group id. A longer one counts, so that the tombstones fit into the heap. */
+    static final int USUAL_ID_CHARS = 128;
+
+    private final Map<String, CommittedOffsets> committed = new HashMap<>();
     private final Map<Long, Map<String, GroupOffsets<Entry>>> uncommitted = new HashMap<>();
     /** Producers with an open transaction, by the group and partition for which they would commit an offset. */
     private final Map<String, GroupOffsets<Set<Long>>> openTransactions = new HashMap<>();
 
     private final GroupCounts counts;
+    private final GroupAccounts accounts;
     private long sequence;
 
-    public OffsetStore(GroupCounts counts) {
+    public OffsetStore(GroupCounts counts, GroupAccounts accounts) {
+        this.accounts = accounts;
         this.counts = counts;
     }
 
@@ -38,9 +53,33 @@ public final class OffsetStore {
 
     /** Null if there is none. */
     public CommittedOffset get(String group, String topic, int partition) {
+        var slot = find(group, topic, partition);
+        return slot == null ? null : slot.get();
+    }
+
+    private CommittedOffsets.Slot find(String group, String topic, int partition) {
         var offsets = committed.get(group);
-        var entry = offsets == null ? null : offsets.get(topic, partition);
-        return entry == null ? null : entry.offset;
+        return offsets == null ? null : offsets.find(topic, partition);
+    }
+
+    static long bytesOfCommitted(String group, String metadata) {
+        return OFFSET_BYTES + 3L * Math.max(0, group.length() - USUAL_ID_CHARS) + bytesOfMetadata(metadata);
+    }
+
+    static long bytesOfUncommitted(String group, String topic, String metadata) {
+        return UNCOMMITTED_BYTES + 4L * group.length() + 2L * topic.length() + bytesOfMetadata(metadata);
+    }
+
+    private static long bytesOfMetadata(String metadata) {
+        return metadata == null || metadata.isEmpty()
+                ? 0
+                : (2L * metadata.length() / METADATA_STEP_BYTES + 2) * METADATA_STEP_BYTES;
+    }
+
+    /** How much more heap the group takes when it has committed an offset with this metadata. */
+    long growthBy(String group, String topic, int partition, String metadata) {
+        var slot = find(group, topic, partition);
+        return bytesOfCommitted(group, metadata) - (slot == null ? 0 : bytesOfCommitted(group, slot.metadata()));
     }
 
     public boolean isUnstable(String group, String topic, int partition) {
@@ -59,12 +98,7 @@ public final class OffsetStore {
     /** A copy. */
     public GroupOffsets<CommittedOffset> of(String group) {
         var copy = new GroupOffsets<CommittedOffset>();
-        var offsets = committed.get(group);
-        if (offsets != null) {
-            offsets.topics()
-                    .forEach((topic, partitions) ->
-                            partitions.forEach((partition, entry) -> copy.put(topic, partition, entry.offset)));
-        }
+        forEach(group, (partition, offset) -> copy.put(partition.topic(), partition.partition(), offset));
         return copy;
     }
 
@@ -72,7 +106,7 @@ public final class OffsetStore {
     public void forEach(String group, BiConsumer<TopicPartition, CommittedOffset> action) {
         var offsets = committed.get(group);
         if (offsets != null) {
-            offsets.forEach((partition, entry) -> action.accept(partition, entry.offset));
+            offsets.forEach(action);
         }
     }
 
@@ -82,7 +116,14 @@ public final class OffsetStore {
      */
     public Set<Integer> partitionsOf(String group, String topic, Uuid id) {
         var partitions = new TreeSet<Integer>();
-        addPartitionsOf(committed, group, topic, id, partitions);
+        var offsets = committed.get(group);
+        if (offsets != null) {
+            offsets.forEachOf(topic, (partition, offset) -> {
+                if (offset.isOfTopic(id)) {
+                    partitions.add(partition);
+                }
+            });
+        }
         uncommitted.values().forEach(groups -> addPartitionsOf(groups, group, topic, id, partitions));
         return partitions;
     }
@@ -127,10 +168,12 @@ public final class OffsetStore {
             put(group, topic, partition, entry);
             return;
         }
-        uncommitted
+        var before = uncommitted
                 .computeIfAbsent(producerId, id -> new HashMap<>())
                 .computeIfAbsent(group, id -> new GroupOffsets<>())
                 .put(topic, partition, entry);
+        accounts.add(group, 0, bytesOfUncommitted(group, topic, offset.metadata()));
+        uncount(group, topic, before);
         var open = openTransactions.computeIfAbsent(group, id -> new GroupOffsets<>());
         var producers = open.get(topic, partition);
         if (producers == null) {
@@ -141,16 +184,35 @@ public final class OffsetStore {
     }
 
     private void put(String group, String topic, int partition, Entry entry) {
-        var before =
-                committed.computeIfAbsent(group, id -> new GroupOffsets<>()).put(topic, partition, entry);
-        if (before == null) {
+        var offsets = committed.computeIfAbsent(group, id -> new CommittedOffsets());
+        var slot = offsets.find(topic, partition);
+        long growth = bytesOfCommitted(group, entry.offset.metadata());
+        if (slot == null) {
+            slot = offsets.add(topic, partition);
             counts.add(GroupCounts.Count.OFFSETS, 1);
+        } else {
+            growth -= bytesOfCommitted(group, slot.metadata());
+        }
+        slot.set(entry.offset, entry.sequence);
+        accounts.add(group, growth, 0);
+    }
+
+    /** @param uncommittedEntry may be null */
+    private void uncount(String group, String topic, Entry uncommittedEntry) {
+        if (uncommittedEntry != null) {
+            accounts.add(group, 0, -bytesOfUncommitted(group, topic, uncommittedEntry.offset.metadata()));
         }
     }
 
     /** Applies a tombstone. Offsets for this partition in open transactions are dropped, too. */
     public void remove(String group, String topic, int partition) {
-        if (remove(committed, group, topic, partition) != null) {
+        var ofGroup = committed.get(group);
+        var slot = ofGroup == null ? null : ofGroup.remove(topic, partition);
+        if (slot != null) {
+            if (ofGroup.isEmpty()) {
+                committed.remove(group);
+            }
+            accounts.add(group, -bytesOfCommitted(group, slot.metadata()), 0);
             counts.add(GroupCounts.Count.OFFSETS, -1);
         }
         var producers = remove(openTransactions, group, topic, partition);
@@ -158,7 +220,7 @@ public final class OffsetStore {
             for (long producer : producers) {
                 var offsets = uncommitted.get(producer);
                 if (offsets != null) {
-                    remove(offsets, group, topic, partition);
+                    uncount(group, topic, remove(offsets, group, topic, partition));
                 }
             }
         }
@@ -186,6 +248,7 @@ public final class OffsetStore {
             if (commit) {
                 commit(group, partition, entry);
             }
+            uncount(group, partition.topic(), entry);
         }));
     }
 
@@ -198,9 +261,8 @@ public final class OffsetStore {
     }
 
     private void commit(String group, TopicPartition partition, Entry entry) {
-        var offsets = committed.get(group);
-        var existing = offsets == null ? null : offsets.get(partition.topic(), partition.partition());
-        if (existing == null || existing.sequence < entry.sequence) {
+        var existing = find(group, partition.topic(), partition.partition());
+        if (existing == null || existing.sequence() < entry.sequence) {
             put(group, partition.topic(), partition.partition(), entry);
         }
     }

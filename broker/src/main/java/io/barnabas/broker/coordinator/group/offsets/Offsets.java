@@ -35,6 +35,9 @@ public final class Offsets {
     private static final short FIRST_VERSION_THAT_KNOWS_MISSING_GROUPS = 9;
     private static final short FIRST_VERSION_WITH_EPOCHS = 9;
 
+    /** Limits how much larger than its request the records of a commit are, because each repeats a long group id. */
+    private static final long MAX_REPEATED_ID_CHARS = 512 * 1024;
+
     private final GroupConfig config;
     private final Groups groups;
     private final OffsetStore store;
@@ -71,6 +74,9 @@ public final class Offsets {
      */
     public void commitInTransaction(OffsetCommitRequest request, Pending pending, DecisionBuilder builder) {
         var error = checkInTransaction(groups.find(request.groupId()), request);
+        if (error == ErrorCode.NONE && !hasMemoryForUncommitted(request)) {
+            error = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+        }
         if (error == ErrorCode.NONE) {
             record(request, pending, builder);
         } else {
@@ -78,7 +84,60 @@ public final class Offsets {
         }
     }
 
+    private boolean hasMemoryForUncommitted(OffsetCommitRequest request) {
+        String id = request.groupId();
+        long bytes = 0;
+        for (var topic : request.topics()) {
+            for (var partition : topic.partitions()) {
+                bytes += OffsetStore.bytesOfUncommitted(id, topic.name(), partition.committedMetadata());
+            }
+        }
+        // If the group itself does not fit, each of its offsets is refused, with an error that is not retried.
+        return !groups.accounts().mayStore(id, 0) || groups.accounts().refusalOf(id, 0, bytes) == null;
+    }
+
+    /** Whether there is room for all that a commit adds. The offsets are looked up only when the memory is short. */
+    private boolean mayGrow(OffsetCommitRequest request) {
+        String id = request.groupId();
+        long mostBytes = 0;
+        for (var topic : request.topics()) {
+            for (var partition : topic.partitions()) {
+                mostBytes += OffsetStore.bytesOfCommitted(id, partition.committedMetadata());
+            }
+        }
+        if (groups.accounts().mayStore(id, mostBytes)) {
+            return true;
+        }
+        long growth = 0;
+        for (var topic : request.topics()) {
+            for (var partition : topic.partitions()) {
+                growth += isTooLong(partition.committedMetadata()) ? 0 : growthBy(id, topic.name(), partition);
+            }
+        }
+        return groups.accounts().refusalOf(id, growth, 0) == null;
+    }
+
+    private long growthBy(String groupId, String topic, OffsetCommitRequestPartition partition) {
+        return Math.max(0, store.growthBy(groupId, topic, partition.partitionIndex(), partition.committedMetadata()));
+    }
+
+    private static boolean repeatsTooLongId(OffsetCommitRequest request) {
+        long unusualChars = request.groupId().length() - 2L * OffsetStore.USUAL_ID_CHARS;
+        return unusualChars > 0
+                && request.topics().stream()
+                                        .mapToLong(topic -> topic.partitions().size())
+                                        .sum()
+                                * unusualChars
+                        > MAX_REPEATED_ID_CHARS;
+    }
+
+    /** Without room, the offsets that replace one of their size are still committed. */
     private void record(OffsetCommitRequest request, Pending pending, DecisionBuilder builder) {
+        if (repeatsTooLongId(request)) {
+            builder.reply(pending, refused(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE));
+            return;
+        }
+        boolean mayGrow = mayGrow(request);
         long expireMs = request.retentionTimeMs() == NO_RETENTION
                 ? CommittedOffset.NO_EXPIRY
                 : builder.epochMs() + request.retentionTimeMs();
@@ -91,6 +150,8 @@ public final class Offsets {
                 answered.partitions().add(result);
                 if (isTooLong(partition.committedMetadata())) {
                     result.errorCode(ErrorCode.OFFSET_METADATA_TOO_LARGE.code());
+                } else if (!mayGrow && growthBy(request.groupId(), topic.name(), partition) > 0) {
+                    result.errorCode(ErrorCode.INVALID_COMMIT_OFFSET_SIZE.code());
                 } else {
                     records.add(GroupRecords.offset(
                             request.groupId(),

@@ -24,16 +24,15 @@ final class Initializations {
     private static final long LATE_CALLS_MS = 35_000;
 
     private final ShardParts parts;
-    private final ShareGroupConfig config;
+
     /** By group id, the steady time until which a deletion may still arrive. It outlives the group. */
     private final Map<String, Long> heldBack = new HashMap<>();
 
     /** The offset at which a share partition starts. */
     record Start(TopicFacts topic, int partition, long offset) {}
 
-    Initializations(ShardParts parts, ShareGroupConfig config) {
+    Initializations(ShardParts parts) {
         this.parts = parts;
-        this.config = config;
     }
 
     /** Called when a deletion may still be on its way. It has no epoch, and would delete new state too. */
@@ -92,8 +91,8 @@ final class Initializations {
                     "The list of the group's partitions takes " + record.sizeBytes() + " bytes, but the limit is "
                             + limit + " (half of message.max.bytes).");
         }
-        var noRoom =
-                config.refusalOf(stored.heapBytes(group.id()) - group.stored().heapBytes(group.id()));
+        long growth = stored.heapBytes(group.id()) - group.stored().heapBytes(group.id());
+        var noRoom = parts.groups().accounts().refusalOf(group.id(), growth, 0);
         if (noRoom != null) {
             return noRoom;
         }

@@ -36,11 +36,11 @@ final class ShareAdministration {
     private static final ErrorCode UNKNOWN = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
     private final ShardParts parts;
-    private final ShareGroupConfig config;
+
     private final Initializations initializations;
 
-    ShareAdministration(ShardParts parts, ShareGroupConfig config, Initializations initializations) {
-        this.config = config;
+    ShareAdministration(ShardParts parts, Initializations initializations) {
+
         this.parts = parts;
         this.initializations = initializations;
     }
@@ -98,7 +98,8 @@ final class ShareAdministration {
                 builder.reply(pending, response);
                 return;
             }
-            var refusal = config.refusalOfNewGroup(request.groupId());
+            var refusal = ShareGroupConfig.refusalOfNewGroup(
+                    request.groupId(), parts.groups().accounts());
             if (refusal != null) {
                 refuse.accept(refusal);
                 return;

@@ -27,8 +27,6 @@ final class ShareGroup implements Group {
     static final String TYPE = "share";
     static final int FIRST_EPOCH = 1;
     static final int MAX_ID_LENGTH = 1_000;
-    /** Approximate heap size of a group without members. It counts, because a share group never expires. */
-    static final int OBJECT_BYTES = 1_000;
 
     private final String id;
     private final Deadlines<Alarm> deadlines;
@@ -53,7 +51,6 @@ final class ShareGroup implements Group {
     ShareGroup(String id, Deadlines<Alarm> deadlines) {
         this.id = id;
         this.deadlines = deadlines;
-        grow(OBJECT_BYTES + id.length());
     }
 
     void replayEpoch(int next, long hash) {
@@ -67,7 +64,7 @@ final class ShareGroup implements Group {
     }
 
     void replayStored(StoredPartitions next) {
-        grow(next.heapBytes(id) - stored.heapBytes(id));
+        stateCount.storedBytes(next.heapBytes(id));
         stored = next;
         checkedVersion = -1;
     }

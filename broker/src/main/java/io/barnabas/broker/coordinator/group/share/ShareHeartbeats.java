@@ -73,7 +73,10 @@ final class ShareHeartbeats {
             return refused(ShareDescriptions.notFound(request.groupId(), found));
         }
         var known = group == null ? null : group.member(request.memberId());
-        var refusal = group == null ? config.refusalOfNewGroup(request.groupId()) : refusal(group, known, request);
+        var refusal = group == null
+                ? ShareGroupConfig.refusalOfNewGroup(
+                        request.groupId(), parts.groups().accounts())
+                : refusal(group, known, request);
         if (refusal != null) {
             return refused(refusal);
         }
@@ -93,7 +96,7 @@ final class ShareHeartbeats {
             }
             long growth = before.withProfile(profile).heapBytes(request.groupId())
                     - (known == null ? 0 : known.heapBytes(request.groupId()));
-            var noRoom = config.refusalOf(growth);
+            var noRoom = parts.groups().accounts().refusalOf(request.groupId(), 0, growth);
             if (noRoom != null) {
                 return refused(noRoom);
             }

@@ -5,6 +5,7 @@ import java.util.Set;
 
 import io.barnabas.broker.coordinator.group.state.Member;
 import io.barnabas.broker.coordinator.group.state.MemberProfile;
+import io.barnabas.broker.coordinator.group.state.MemberTimers;
 import io.barnabas.protocol.Uuid;
 
 /**
@@ -44,13 +45,12 @@ record ShareMember(
         return new ShareMember(id, profile, target, nextEpoch, nextPreviousEpoch, nextAssigned);
     }
 
-    /** The names of the member's four timers contain the id of its group. */
     long heapBytes(String groupId) {
-        long bytes =
-                Member.OBJECT_BYTES + 4L * groupId.length() + profile.clientId().length();
-        bytes += profile.rackId() == null ? 0 : profile.rackId().length();
+        long bytes = Member.OBJECT_BYTES
+                + MemberTimers.heapBytes(groupId, id)
+                + Member.bytesOfTexts(profile.clientId(), profile.rackId());
         for (String topic : profile.topics()) {
-            bytes += MemberProfile.TOPIC_BYTES + topic.length();
+            bytes += MemberProfile.TOPIC_BYTES + 2L * topic.length();
         }
         return bytes + heapBytes(assigned) + (target == null ? 0 : heapBytes(target));
     }

@@ -51,9 +51,9 @@ public final class ShareProtocol implements GroupProtocol {
         this.config = config;
         this.replay = new ShareReplay(parts.groups(), parts.deadlines());
         this.rebalances = new ShareRebalances(parts);
-        this.initializations = new Initializations(parts, config);
+        this.initializations = new Initializations(parts);
         this.heartbeats = new ShareHeartbeats(parts, config, rebalances, initializations);
-        this.administration = new ShareAdministration(parts, config, initializations);
+        this.administration = new ShareAdministration(parts, initializations);
         this.sweep = parts.deadlines().timer("share sweep", new SweepDue());
     }
 
@@ -121,13 +121,15 @@ public final class ShareProtocol implements GroupProtocol {
     /** Handles a ShareGroupHeartbeat. Precondition: the request passed {@link #check}. */
     public Decision heartbeat(Moment now, Caller caller, ShareGroupHeartbeatRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
+        parts.groups().accounts().use(request.groupId(), caller.principal());
         builder.reply(pending, heartbeats.heartbeat(caller, request, builder));
         return builder.decision();
     }
 
     /** Handles an AlterShareGroupOffsets. It creates a missing group. */
-    public Decision alterOffsets(Moment now, AlterShareGroupOffsetsRequest request, Pending pending) {
+    public Decision alterOffsets(Moment now, Caller caller, AlterShareGroupOffsetsRequest request, Pending pending) {
         var builder = new DecisionBuilder(now);
+        parts.groups().accounts().use(request.groupId(), caller.principal());
         administration.alterOffsets(request, pending, builder);
         return builder.decision();
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.barnabas.broker.coordinator.group.state.GroupAccounts;
 import io.barnabas.broker.coordinator.group.state.MemberProfile;
 import io.barnabas.broker.coordinator.group.topics.TopicFacts;
 import io.barnabas.protocol.Uuid;
@@ -21,8 +22,11 @@ import io.barnabas.protocol.coordinator.ShareGroupStatePartitionMetadataValue.To
  * forgotten if the work is interrupted. A decision changes a {@link #copy} and writes it as a record.
  */
 final class StoredPartitions {
-    /** Approximate heap size of a partition here and in the share coordinator, without the group id. */
-    private static final int PARTITION_BYTES = 300;
+    /**
+     * What a partition counts, with its state in its leader and in the share coordinator. It is over ten times what it
+     * counts there, so that the limit of the groups is reached first: only here is the principal known.
+     */
+    private static final int PARTITION_BYTES = 2_200;
 
     private final Map<Uuid, String> names = new HashMap<>();
     private final Map<Uuid, Set<Integer>> initializing = new TreeMap<>();
@@ -123,10 +127,15 @@ final class StoredPartitions {
     }
 
     long heapBytes(String groupId) {
-        long partitions = 0;
-        for (var stage : List.of(initializing, initialized)) {
-            partitions += stage.values().stream().mapToLong(Set::size).sum();
+        long partitions = initialized.values().stream().mapToLong(Set::size).sum();
+        // A partition whose offset is being reset is in both stages.
+        for (var topic : initializing.entrySet()) {
+            var known = initialized(topic.getKey());
+            partitions += topic.getValue().stream()
+                    .filter(partition -> !known.contains(partition))
+                    .count();
         }
-        return 2L * names.size() * MemberProfile.TOPIC_BYTES + partitions * (PARTITION_BYTES + groupId.length());
+        return 2L * names.size() * MemberProfile.TOPIC_BYTES
+                + partitions * (PARTITION_BYTES + GroupAccounts.bytesOfName(groupId));
     }
 }

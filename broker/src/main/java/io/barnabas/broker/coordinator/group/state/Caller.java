@@ -2,6 +2,8 @@ package io.barnabas.broker.coordinator.group.state;
 
 import java.util.function.Predicate;
 
+import io.barnabas.broker.coordinator.StateOwners;
+
 /**
  * The client that sent a request.
  *
@@ -11,7 +13,13 @@ import java.util.function.Predicate;
  * @param seesTopic returns whether the client may see the topic with this name. May also be called after the request
  *     has been answered
  */
-public record Caller(short apiVersion, String clientId, String clientHost, Predicate<String> seesTopic) {
+public record Caller(
+        short apiVersion, String clientId, String clientHost, Predicate<String> seesTopic, String principal) {
+    /** A client without authentication. */
+    public Caller(short apiVersion, String clientId, String clientHost, Predicate<String> seesTopic) {
+        this(apiVersion, clientId, clientHost, seesTopic, StateOwners.ANONYMOUS_PRINCIPAL);
+    }
+
     /** A client that may see all topics. */
     public Caller(short apiVersion, String clientId, String clientHost) {
         this(apiVersion, clientId, clientHost, topic -> true);

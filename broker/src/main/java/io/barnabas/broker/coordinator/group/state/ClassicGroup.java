@@ -45,10 +45,14 @@ public final class ClassicGroup implements Group {
     private int generation;
     private String protocolType;
     private String protocolName;
-    private Set<String> subscribedTopics;
+
+    /** Null if the subscriptions of the members are not known. */
+    private Subscriptions subscribedTopics;
+
     private long initialDelayLimitMs = Deadlines.NEVER;
     private int settledSize;
     private long assignmentBytes;
+    private long pendingBytes;
 
     ClassicGroup(String id, Deadlines<Alarm> deadlines, long nowEpochMs) {
         this.id = id;
@@ -96,8 +100,18 @@ public final class ClassicGroup implements Group {
     }
 
     private void countMemory() {
-        stateCount.memberBytes(
-                members.heapBytes() + assignmentBytes + (long) pendingMembers.size() * Member.OBJECT_BYTES);
+        // The name of each session timer contains the group's id.
+        long timerBytes = (members.size() + pendingMembers.size()) * Member.bytesOfTexts(id);
+        stateCount.memberBytes(members.heapBytes()
+                + assignmentBytes
+                + pendingBytes
+                + timerBytes
+                + (subscribedTopics == null ? 0 : subscribedTopics.heapBytes()));
+        stateCount.storedBytes(GroupAccounts.bytesOfName(protocolTypeText()));
+    }
+
+    private static long bytesOfPending(String memberId) {
+        return Member.OBJECT_BYTES + Member.bytesOfTexts(memberId, memberId);
     }
 
     @Override
@@ -188,11 +202,6 @@ public final class ClassicGroup implements Group {
         return CONSUMER_PROTOCOL.equals(protocolType);
     }
 
-    /** Null if the members' subscriptions are not known. */
-    public Set<String> subscribedTopics() {
-        return subscribedTopics;
-    }
-
     /** A group of consumers counts as subscribed to every topic if its subscriptions are not known. */
     @Override
     public boolean isSubscribedTo(String topic) {
@@ -241,7 +250,9 @@ public final class ClassicGroup implements Group {
 
     public void addPending(String memberId, int sessionTimeoutMs, DecisionBuilder builder) {
         var session = newSession(memberId);
-        pendingMembers.put(memberId, session);
+        if (pendingMembers.put(memberId, session) == null) {
+            pendingBytes += bytesOfPending(memberId);
+        }
         deadlines.schedule(session, builder.steadyMsIn(sessionTimeoutMs));
         countMemory();
     }
@@ -255,6 +266,7 @@ public final class ClassicGroup implements Group {
         var session = pendingMembers.remove(memberId);
         if (session != null) {
             deadlines.cancel(session);
+            pendingBytes -= bytesOfPending(memberId);
             countMemory();
         }
         return session != null;

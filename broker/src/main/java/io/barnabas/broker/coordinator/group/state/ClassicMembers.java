@@ -134,6 +134,7 @@ public final class ClassicMembers implements Iterable<Member> {
 
     /** Gives a static member its old place under a new id. */
     void replace(Member old, Member renamed) {
+        heapBytes += renamed.heapBytes() - old.heapBytes();
         var inOrder = copy();
         byId.clear();
         for (var member : inOrder) {

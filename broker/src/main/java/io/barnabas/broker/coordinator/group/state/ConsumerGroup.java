@@ -11,7 +11,11 @@ import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.coordinator.ConsumerGroupMemberMetadataKey;
+import io.barnabas.protocol.coordinator.ConsumerGroupMemberMetadataValue;
 import io.barnabas.protocol.coordinator.ConsumerGroupMetadataValue;
+import io.barnabas.protocol.coordinator.ConsumerGroupTargetAssignmentMemberKey;
+import io.barnabas.protocol.coordinator.ConsumerGroupTargetAssignmentMemberValue;
 import io.barnabas.protocol.coordinator.ConsumerGroupTargetAssignmentMetadataValue;
 
 /**
@@ -28,7 +32,13 @@ public final class ConsumerGroup implements Group {
 
     private static final int FIRST_EPOCH = 1;
     /** Approximate heap size of a partition that is assigned to a member. */
-    private static final int PARTITION_BYTES = 150;
+    private static final int PARTITION_BYTES = 100;
+
+    /** The same for a partition in the target assignment. */
+    private static final int TARGET_PARTITION_BYTES = 50;
+
+    /** The same for a topic in the target assignment, with its later copies in the member's assignment. */
+    private static final int TARGET_TOPIC_BYTES = 300;
 
     private final String id;
     private final Deadlines<Alarm> deadlines;
@@ -111,11 +121,49 @@ public final class ConsumerGroup implements Group {
 
     /** @param next null if the member has no target assignment */
     public void replayTarget(String memberId, Map<Uuid, Set<Integer>> next) {
-        if (next == null) {
-            targets.remove(memberId);
-        } else {
-            targets.put(memberId, next);
+        var before = next == null ? targets.remove(memberId) : targets.put(memberId, next);
+        memberBytes += bytesOfTarget(next, TARGET_PARTITION_BYTES) - bytesOfTarget(before, TARGET_PARTITION_BYTES);
+        stateCount.memberBytes(memberBytes);
+    }
+
+    private static long bytesOfTarget(Map<Uuid, Set<Integer>> target, int partitionBytes) {
+        long bytes = 0;
+        if (target != null) {
+            for (var partitions : target.values()) {
+                bytes += TARGET_TOPIC_BYTES + (long) partitions.size() * partitionBytes;
+            }
         }
+        return bytes;
+    }
+
+    private long bytesOfMember(ConsumerMember member) {
+        return member == null ? 0 : member.profile().heapBytes() + MemberTimers.heapBytes(id, member.id());
+    }
+
+    /**
+     * How much more heap the members take after these records. A partition counts fully as soon as it is in the target
+     * assignment, so that the steps towards the target are never refused.
+     */
+    public long growthBy(List<CoordinatorRecord> records) {
+        int partitionBytes = TARGET_PARTITION_BYTES + PARTITION_BYTES;
+        var changes = new HashMap<Object, Long>();
+        for (var record : records) {
+            if (record.key() instanceof ConsumerGroupMemberMetadataKey key) {
+                long after = record.value() instanceof ConsumerGroupMemberMetadataValue value
+                        ? bytesOfMember(ConsumerMember.unknown(key.memberId()).with(MemberProfile.of(value)))
+                        : 0;
+                changes.put(key, after - bytesOfMember(members.get(key.memberId())));
+            } else if (record.key() instanceof ConsumerGroupTargetAssignmentMemberKey key) {
+                long after = 0;
+                if (record.value() instanceof ConsumerGroupTargetAssignmentMemberValue value) {
+                    for (var topic : value.topicPartitions()) {
+                        after += TARGET_TOPIC_BYTES + (long) topic.partitions().size() * partitionBytes;
+                    }
+                }
+                changes.put(key, after - bytesOfTarget(targets.get(key.memberId()), partitionBytes));
+            }
+        }
+        return changes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     public void replay(String memberId, MemberProfile profile) {
@@ -178,8 +226,7 @@ public final class ConsumerGroup implements Group {
         subscribedTopics.replace(before == null ? null : before.profile(), after == null ? null : after.profile());
         classicMembers += (after != null && after.profile().speaksClassic() ? 1 : 0)
                 - (before != null && before.profile().speaksClassic() ? 1 : 0);
-        memberBytes += (after == null ? 0 : after.profile().heapBytes())
-                - (before == null ? 0 : before.profile().heapBytes());
+        memberBytes += bytesOfMember(after) - bytesOfMember(before);
     }
 
     private void own(String memberId, Map<Uuid, Map<Integer, Integer>> partitions) {

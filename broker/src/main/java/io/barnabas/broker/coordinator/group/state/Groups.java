@@ -15,11 +15,18 @@ public final class Groups {
     private final TreeMap<String, Group> groups = new TreeMap<>();
     private final Deadlines<Alarm> deadlines;
     private final GroupCounts counts;
+    private final GroupAccounts accounts;
     private final List<Group> displaced = new ArrayList<>();
 
-    public Groups(Deadlines<Alarm> deadlines, GroupCounts counts) {
+    public Groups(Deadlines<Alarm> deadlines, GroupCounts counts, GroupAccounts accounts) {
+        this.accounts = accounts;
         this.deadlines = deadlines;
         this.counts = counts;
+    }
+
+    /** The memory of these groups. */
+    public GroupAccounts accounts() {
+        return accounts;
     }
 
     /** Null if there is none. */
@@ -65,7 +72,7 @@ public final class Groups {
 
     private void add(Group group) {
         groups.put(group.id(), group);
-        group.stateCount().enter(counts);
+        group.stateCount().enter(group.id(), counts, accounts);
     }
 
     /** Creates a group that does not belong to the shard until {@link #put}. */

@@ -125,9 +125,23 @@ public final class Member {
 
     /** Approximate heap size without the assignment. It only changes with {@link #describeItself}. */
     long heapBytes() {
-        long bytes = OBJECT_BYTES + clientId.length() + (instanceId == null ? 0 : instanceId.length());
+        return OBJECT_BYTES + bytesOfTexts(id, id, clientId, instanceId, protocolType) + bytesOf(protocols);
+    }
+
+    /** The most that the characters of these texts take. A text may be null. */
+    public static long bytesOfTexts(String... texts) {
+        long characters = 0;
+        for (String text : texts) {
+            characters += text == null ? 0 : text.length();
+        }
+        return 2 * characters;
+    }
+
+    /** Approximate heap size of the protocols that a member supports. */
+    public static long bytesOf(List<JoinGroupRequestProtocol> protocols) {
+        long bytes = 0;
         for (var protocol : protocols) {
-            bytes += PROTOCOL_BYTES + protocol.name().length() + protocol.metadata().length;
+            bytes += PROTOCOL_BYTES + bytesOfTexts(protocol.name()) + protocol.metadata().length;
         }
         return bytes;
     }

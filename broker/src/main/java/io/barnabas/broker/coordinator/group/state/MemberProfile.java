@@ -91,13 +91,13 @@ public record MemberProfile(
 
     /** Approximate heap size of the member without its assignment. */
     long heapBytes() {
-        long bytes = Member.OBJECT_BYTES + clientId.length() + (regex == null ? 0 : regex.length());
+        long bytes = Member.OBJECT_BYTES + Member.bytesOfTexts(clientId, regex, instanceId, rackId);
         for (String topic : topics) {
-            bytes += TOPIC_BYTES + topic.length();
+            bytes += TOPIC_BYTES + 2L * topic.length();
         }
         if (classic != null) {
             for (var protocol : classic.supportedProtocols()) {
-                bytes += protocol.metadata().length;
+                bytes += Member.PROTOCOL_BYTES + Member.bytesOfTexts(protocol.name()) + protocol.metadata().length;
             }
         }
         return bytes;

@@ -20,6 +20,11 @@ public final class MemberTimers {
         this.sync = timer(groupId, memberId, Alarm.MemberOverdue.What.SYNC);
     }
 
+    /** Approximate heap size of the four timers, whose names contain both ids. */
+    public static long heapBytes(String groupId, String memberId) {
+        return 500 + 10L * (groupId.length() + memberId.length());
+    }
+
     private Deadline<Alarm> timer(String groupId, String memberId, Alarm.MemberOverdue.What what) {
         return deadlines.timer(what + " " + groupId + " " + memberId, new Alarm.MemberOverdue(groupId, memberId, what));
     }

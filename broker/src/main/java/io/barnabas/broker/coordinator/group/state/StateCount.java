@@ -6,13 +6,19 @@ public final class StateCount {
     /** Null while the group does not belong to the shard. */
     private GroupCounts counts;
 
+    private GroupAccounts accounts;
+    private String groupId;
     private long memberBytes;
+    private long storedBytes;
 
     public StateCount(GroupCounts.Count count) {
         this.count = count;
     }
 
-    void enter(GroupCounts shard) {
+    void enter(String id, GroupCounts shard, GroupAccounts shardAccounts) {
+        groupId = id;
+        accounts = shardAccounts;
+        accounts.add(id, GroupAccounts.bytesOfEmptyGroup(id) + storedBytes, memberBytes);
         counts = shard;
         counts.add(count, 1);
         counts.add(GroupCounts.Count.MEMBER_BYTES, memberBytes);
@@ -22,8 +28,17 @@ public final class StateCount {
     public void memberBytes(long next) {
         if (counts != null) {
             counts.add(GroupCounts.Count.MEMBER_BYTES, next - memberBytes);
+            accounts.add(groupId, 0, next - memberBytes);
         }
         memberBytes = next;
+    }
+
+    /** @param next the approximate heap size of what the group keeps without members, apart from its offsets */
+    public void storedBytes(long next) {
+        if (counts != null) {
+            accounts.add(groupId, next - storedBytes, 0);
+        }
+        storedBytes = next;
     }
 
     public void move(GroupCounts.Count next) {
@@ -38,6 +53,7 @@ public final class StateCount {
         if (counts != null) {
             counts.add(count, -1);
             counts.add(GroupCounts.Count.MEMBER_BYTES, -memberBytes);
+            accounts.add(groupId, -GroupAccounts.bytesOfEmptyGroup(groupId) - storedBytes, -memberBytes);
             counts = null;
         }
     }

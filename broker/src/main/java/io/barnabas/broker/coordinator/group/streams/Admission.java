@@ -6,6 +6,7 @@ import java.util.Map;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.ClassicGroup;
 import io.barnabas.broker.coordinator.group.state.Group;
+import io.barnabas.broker.coordinator.group.state.MemberTimers;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.group.streams.topology.Layout;
@@ -171,11 +172,10 @@ final class Admission {
             return new Refusal(ErrorCode.INVALID_REQUEST, overLimit("The member or its topology", recordBytes));
         }
         long heapBytes = Math.max(0, profile.heapBytes() - before.heapBytes())
-                + (known == null ? StreamsMember.OBJECT_BYTES : 0)
-                + (isFirst ? topology.heapBytes() : 0);
-        return config.hasRoomFor().test(heapBytes)
-                ? null
-                : new Refusal(ErrorCode.COORDINATOR_NOT_AVAILABLE, "The coordinator has no memory for this member.");
+                + (known == null
+                        ? StreamsMember.OBJECT_BYTES + MemberTimers.heapBytes(group.id(), request.memberId())
+                        : 0);
+        return parts.groups().accounts().refusalOf(group.id(), isFirst ? topology.heapBytes() : 0, heapBytes);
     }
 
     private String overLimit(String what, long bytes) {

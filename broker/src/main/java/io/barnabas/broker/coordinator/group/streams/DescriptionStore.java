@@ -33,11 +33,9 @@ final class DescriptionStore {
     private static final short DESCRIBE_VERSION = 1;
 
     private final Groups groups;
-    private final StreamsConfig config;
 
-    DescriptionStore(Groups groups, StreamsConfig config) {
+    DescriptionStore(Groups groups) {
         this.groups = groups;
-        this.config = config;
     }
 
     /** Returns null if the description is stored. */
@@ -65,7 +63,7 @@ final class DescriptionStore {
         if (encoded.sizeBytes() > MAX_BYTES) {
             group.memory().descriptionRefused = true;
             return failed("The description has " + encoded.sizeBytes() + " bytes, but the limit is " + MAX_BYTES + ".");
-        } else if (!config.hasRoomFor().test(encoded.sizeBytes())) {
+        } else if (groups.accounts().refusalOf(group.id(), encoded.sizeBytes(), 0) != null) {
             return failed("The coordinator has no memory for the description.");
         }
         group.memory().description = encoded.toByteArray();

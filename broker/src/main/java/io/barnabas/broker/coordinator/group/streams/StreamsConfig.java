@@ -2,7 +2,6 @@ package io.barnabas.broker.coordinator.group.streams;
 
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 
 import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
 
@@ -12,10 +11,8 @@ import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
  * @param maxSize {@code group.streams.max.size}, in members
  * @param storesDescriptions whether the built-in store for topology descriptions is on
  * @param ofGroup returns the settings of a group, by group id
- * @param hasRoomFor returns whether groups may take so many more bytes of the heap
  */
-public record StreamsConfig(
-        int maxSize, boolean storesDescriptions, Function<String, OfGroup> ofGroup, LongPredicate hasRoomFor) {
+public record StreamsConfig(int maxSize, boolean storesDescriptions, Function<String, OfGroup> ofGroup) {
     /**
      * The settings of one group, from its own configs or the broker's.
      *

@@ -315,9 +315,9 @@ final class StreamsGroup implements Group {
     /** Brings the shard's counts of states and memory up to date. */
     void recount() {
         stateCount.move(state().count);
-        stateCount.memberBytes(memberBytes
-                + TASK_BYTES * targetTasks
-                + (topology == null ? 0 : topology.heapBytes())
+        stateCount.memberBytes(
+                memberBytes + TASK_BYTES * targetTasks + members.size() * MemberTimers.heapBytes(id, ""));
+        stateCount.storedBytes((topology == null ? 0 : topology.heapBytes())
                 + (memory.description == null ? 0 : memory.description.length));
     }
 }

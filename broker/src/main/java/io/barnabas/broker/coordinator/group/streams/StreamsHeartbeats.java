@@ -107,7 +107,9 @@ final class StreamsHeartbeats {
             Predicate<Task> mayExist = admission.layout.isReady()
                     ? admission.layout::has
                     : task -> group.topology().subtopology(task.subtopology()) != null;
-            group.change(request.memberId(), member -> member.report(request, mayExist, config.hasRoomFor()));
+            group.change(
+                    request.memberId(),
+                    member -> member.report(request, mayExist, bytes -> hasMemoryFor(group, bytes)));
         }
         String who = group.member(request.memberId()).text();
         if (converts) {
@@ -186,6 +188,10 @@ final class StreamsHeartbeats {
         return records;
     }
 
+    private boolean hasMemoryFor(StreamsGroup group, long memberBytes) {
+        return parts.groups().accounts().refusalOf(group.id(), 0, memberBytes) == null;
+    }
+
     /** Computes the target assignment for the group epoch. Returns why that has to wait; null if it is done. */
     private String assign(StreamsGroup group, StreamsConfig.OfGroup settings, DecisionBuilder builder) {
         long ageMs = builder.epochMs() - group.targetTimestampMs();
@@ -196,7 +202,7 @@ final class StreamsHeartbeats {
             return "Assignment delayed due to the configured initial rebalance delay.";
         } else if (group.targetTimestampMs() != 0 && ageMs >= 0 && ageMs < settings.assignmentIntervalMs()) {
             return "Assignment delayed due to the configured assignment interval.";
-        } else if (!config.hasRoomFor().test(StreamsGroup.TASK_BYTES * moreTasks)) {
+        } else if (!hasMemoryFor(group, StreamsGroup.TASK_BYTES * moreTasks)) {
             return "Assignment delayed until the coordinator has memory for " + moreTasks + " more tasks.";
         }
         var members = group.members().stream()

@@ -38,7 +38,7 @@ public final class StreamsProtocol implements GroupProtocol {
         this.replay = new StreamsReplay(parts);
         this.heartbeats = new StreamsHeartbeats(parts, config);
         this.leaves = new StreamsLeaves(parts);
-        this.descriptions = new DescriptionStore(parts.groups(), config);
+        this.descriptions = new DescriptionStore(parts.groups());
     }
 
     @Override
@@ -87,6 +87,7 @@ public final class StreamsProtocol implements GroupProtocol {
             Consumer<List<CreatableTopic>> missingTopics,
             Pending pending) {
         var builder = new DecisionBuilder(now);
+        parts.groups().accounts().use(request.groupId(), caller.principal());
         builder.reply(
                 pending,
                 request.memberEpoch() < 0
