@@ -145,7 +145,7 @@ final class GroupWorld implements AutoCloseable {
                 .topicPartitions(List.of());
         var answer = groups.<ConsumerGroupHeartbeatResponse>ask(
                         group,
-                        (shard, now, pending) -> shard.heartbeat(now, CALLER, request, pending),
+                        (shard, now, pending) -> shard.heartbeat(now, CALLER, request, null, pending),
                         error -> new ConsumerGroupHeartbeatResponse().errorCode(error.code()))
                 .get(20, TimeUnit.SECONDS);
         assertEquals(0, answer.errorCode());
