@@ -12,7 +12,9 @@ import io.barnabas.broker.handler.cluster.DescribeClusterHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
 import io.barnabas.broker.handler.cluster.NodeReportHandler;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
+import io.barnabas.broker.handler.cluster.RestoreTopicHandler;
 import io.barnabas.broker.handler.cluster.ShareReports;
+import io.barnabas.broker.handler.cluster.StrayLogsHandler;
 import io.barnabas.broker.handler.cluster.UnregisterBrokerHandler;
 import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
@@ -29,6 +31,7 @@ import io.barnabas.broker.handler.topic.MetadataHandler;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.storage.store.LogStore;
 
 /** Lists the handlers. Each API has one handler, and ApiVersions advertises exactly the APIs in these lists. */
 final class BrokerHandlers {
@@ -37,6 +40,7 @@ final class BrokerHandlers {
     /** The handlers for the broker's listeners. */
     static HandlerRegistry forClients(
             BrokerContext context,
+            LogStore logs,
             ReplicasPart replicas,
             GroupsPart groups,
             TransactionsPart transactions,
@@ -91,6 +95,8 @@ final class BrokerHandlers {
                 () -> Build.read().version(),
                 clock::nanoTime));
         all.add(mirror.handler());
+        all.add(new StrayLogsHandler(logs, context.environment().readThreads()));
+        all.add(new RestoreTopicHandler(forwarding::forward, config));
         return new HandlerRegistry(all, authorizer);
     }
 }

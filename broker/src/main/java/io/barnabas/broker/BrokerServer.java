@@ -64,6 +64,8 @@ public final class BrokerServer implements AutoCloseable {
 
     private RecoveringLogs recovering;
     private NodeIdentity identity;
+    /** Whether the operator has given up the metadata that the logs have followed. */
+    private boolean abandons;
 
     // Set by join().
     private LogStore logs;
@@ -111,7 +113,6 @@ public final class BrokerServer implements AutoCloseable {
      * @param metadata the committed metadata that this node follows. The metadata on its disk must be loaded already
      */
     public CompletionStage<Void> join(CommittedMetadata metadata, ControllerChannel controller) {
-        boolean abandons;
         try {
             abandons = new HistoryCheck(config, environment.disk(), metadata.image()).abandons();
         } catch (RefusedBrokerException e) {
@@ -168,7 +169,17 @@ public final class BrokerServer implements AutoCloseable {
                 readers);
         diskReporter = parts.add(new DiskReporter(config, lifecycle::epoch, logs, controller, timer, readers));
         handlers = BrokerHandlers.forClients(
-                context, replicas, groups, transactions, share, shareFetch, mirror, autoTopics, parts, authorizer);
+                context,
+                logs,
+                replicas,
+                groups,
+                transactions,
+                share,
+                shareFetch,
+                mirror,
+                autoTopics,
+                parts,
+                authorizer);
         logs.checkSpace();
         missing = MissingReplicas.among(metadata.image(), config.nodeId(), logs);
         missing.markOffline(logs, partitions());
@@ -213,7 +224,7 @@ public final class BrokerServer implements AutoCloseable {
         var cluster = cluster();
         missing.report(cluster.image(), logs);
         AutoTopics.warnings(config, cluster.image()).forEach(LOG::warn);
-        if (cluster.image().topics().size() > 0) {
+        if (cluster.image().topics().size() > 0 || abandons) {
             partitions().putAsideStrays();
         } else if (!logs.logs().isEmpty()) {
             LOG.warn(

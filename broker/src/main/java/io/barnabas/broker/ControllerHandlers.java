@@ -20,6 +20,7 @@ import io.barnabas.broker.handler.cluster.DescribeControllersHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
 import io.barnabas.broker.handler.cluster.Observers;
 import io.barnabas.broker.handler.cluster.QuorumDescription;
+import io.barnabas.broker.handler.cluster.RestoreTopicHandler;
 import io.barnabas.broker.handler.cluster.UnregisterBrokerHandler;
 import io.barnabas.broker.handler.cluster.UnregisterControllerHandler;
 import io.barnabas.broker.handler.cluster.UpdateFeaturesHandler;
@@ -108,6 +109,7 @@ final class ControllerHandlers {
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
         handlers.add(new BalanceReportHandler(balance::describe));
+        handlers.add(new RestoreTopicHandler(call(controller::restoreTopic), config));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
         handlers.add(new AlterMirrorHandler((context, request) -> controller.alterMirror(request, clock.nowMs())));
         handlers.add(new StopMirrorHandler((context, request) -> controller.stopMirror(request, clock.nowMs())));

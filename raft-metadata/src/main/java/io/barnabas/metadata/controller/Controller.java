@@ -46,6 +46,8 @@ import io.barnabas.protocol.message.FullLogDirsRequest;
 import io.barnabas.protocol.message.FullLogDirsResponse;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+import io.barnabas.protocol.message.RestoreTopicRequest;
+import io.barnabas.protocol.message.RestoreTopicResponse;
 import io.barnabas.protocol.message.StopMirrorRequest;
 import io.barnabas.protocol.message.StopMirrorResponse;
 import io.barnabas.protocol.message.UnregisterBrokerRequest;
@@ -281,6 +283,10 @@ public final class Controller implements AutoCloseable {
 
     public CompletionStage<AbandonHistoryResponse> abandonHistory(AbandonHistoryRequest request) {
         return call(now -> HistoryDecider.abandon(now, request));
+    }
+
+    public CompletionStage<RestoreTopicResponse> restoreTopic(RestoreTopicRequest request) {
+        return call(now -> new RestoreTopicDecider(topics, effective).restore(now, request));
     }
 
     public CompletionStage<UnregisterBrokerResponse> unregisterBroker(UnregisterBrokerRequest request) {

@@ -46,6 +46,12 @@ public final class PartitionDirectory {
         return dot < 1 || !name.endsWith(FUTURE_SUFFIX) ? Optional.empty() : parse(name.substring(0, dot));
     }
 
+    /** The partition in the name of a stray log's directory; empty for all other names. */
+    public static Optional<TopicPartition> parseStray(String name) {
+        int dot = name.lastIndexOf('.');
+        return dot < 1 || !name.endsWith(STRAY_SUFFIX) ? Optional.empty() : parse(name.substring(0, dot));
+    }
+
     /** Whether the name of a partition's topic leaves room for {@link #futureName}. */
     public static boolean mayMove(TopicPartition partition) {
         return futureName(partition, Uuid.ZERO).length() <= MAX_NAME_LENGTH;

@@ -37,6 +37,7 @@ final class DirectoryLoad {
     private final Checkpoints checkpoints;
     private final LogStoreConfig config;
     private final DeferredDeletes deletes;
+    private final StrayLogs strays;
     private final Homes homes;
     private final Clock clock;
     private final Collection<PartitionLog> logs = new ConcurrentLinkedQueue<>();
@@ -55,12 +56,14 @@ final class DirectoryLoad {
             Checkpoints checkpoints,
             LogStoreConfig config,
             DeferredDeletes deletes,
+            StrayLogs strays,
             Homes homes,
             Clock clock) {
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.config = config;
         this.deletes = deletes;
+        this.strays = strays;
         this.homes = homes;
         this.clock = clock;
     }
@@ -178,7 +181,11 @@ final class DirectoryLoad {
             if (name.endsWith(PartitionDirectory.DELETE_SUFFIX)) {
                 deletes.add(directory, List.of(path), clock.nowMs());
             } else if (name.endsWith(PartitionDirectory.STRAY_SUFFIX)) {
-                LOG.warn("Ignoring directory {}, which was put aside. Delete it if you do not need its records", path);
+                LOG.warn(
+                        "Ignoring directory {}, which was put aside. `barnabas topic restore` takes it back. Delete it"
+                                + " if you do not need its records",
+                        path);
+                strays.found(directory, path);
             } else if (partition.isEmpty()) {
                 LOG.warn("Ignoring directory {}, whose name is not of the form topic-partition", path);
             } else if (partition.get().topic().equals(METADATA_TOPIC)) {
@@ -247,7 +254,9 @@ final class DirectoryLoad {
         return PartitionLog.load(
                 homes.of(partition, directory, found.path()),
                 config.topicConfig().apply(partition.topic()),
-                config.compacted(),
+                // The configs of a restored topic do not say whether its log was compacted before.
+                config.compacted()
+                        .or(topic -> directory.disk().exists(found.path().resolve(StrayLogs.CLAIM_FILE))),
                 saved.logStarts.getOrDefault(partition, 0L),
                 saved.recoveryPoints.getOrDefault(partition, 0L),
                 saved.highWatermarks.getOrDefault(partition, 0L),

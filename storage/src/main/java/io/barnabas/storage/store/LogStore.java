@@ -58,6 +58,7 @@ public final class LogStore implements AutoCloseable {
     private final Map<LogDirectory, Journal> journals = new HashMap<>();
     private final Map<LogDirectory, Checkpoints> checkpoints = new HashMap<>();
     private final RenamedLogs renamedLogs = new RenamedLogs(this);
+    private final StrayLogs strays = new StrayLogs(this);
     private final FutureLogs futures;
     private final NewLogs newLogs;
     private long lastBrokerEpoch = CleanShutdown.UNKNOWN_EPOCH;
@@ -297,6 +298,10 @@ public final class LogStore implements AutoCloseable {
      */
     public PartitionLog create(TopicIdPartition partition, LogConfig logConfig) throws StorageException {
         return newLogs.create(partition, logConfig);
+    }
+
+    public StrayLogs strays() {
+        return strays;
     }
 
     NewLogs newLogs() {

@@ -70,6 +70,12 @@ final class NewLogs {
             if (existing != null) {
                 return existing;
             }
+            var restored = store.strays().takeBack(topicIdPartition, logConfig);
+            if (restored.isPresent()) {
+                add(restored.get());
+                store.strays().takenBack(restored.get());
+                return restored.get();
+            }
             var created = createSomewhere(topicIdPartition, logConfig);
             preferred.remove(partition);
             return created;
@@ -170,22 +176,31 @@ final class NewLogs {
         var partition = topicIdPartition.topicPartition();
         var path = directory.path().resolve(PartitionDirectory.name(partition));
         try {
-            for (var each : store.online()) {
-                putAsideForeign(partition, each);
-            }
-            store.futures().drop(partition);
-            store.renamedLogs().preventReturn(partition, directory);
+            makeRoomFor(partition, directory);
             directory.disk().createDirectory(path);
             var context = store.context(partition, directory, path);
             var log = PartitionLog.create(context, topicIdPartition.topicId(), logConfig, clock.nowMs());
-            directory.partitions().incrementAndGet();
-            logs.put(partition, log);
+            add(log);
             return log;
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
             throw directory.failUnlessFull("Cannot create the log of " + partition, e);
         }
+    }
+
+    private void add(PartitionLog log) {
+        log.directory().partitions().incrementAndGet();
+        logs.put(log.partition(), log);
+    }
+
+    /** Makes sure that no earlier log with this name is in the way of a new one in the directory, or can come back. */
+    void makeRoomFor(TopicPartition partition, LogDirectory directory) throws StorageException {
+        for (var each : store.online()) {
+            putAsideForeign(partition, each);
+        }
+        store.futures().drop(partition);
+        store.renamedLogs().preventReturn(partition, directory);
     }
 
     /**

@@ -33,7 +33,13 @@ final class StoreLoad {
         this.clock = clock;
         this.loads = store.online().stream()
                 .map(directory -> new DirectoryLoad(
-                        directory, store.checkpoints(directory), config, deletes, store::context, clock))
+                        directory,
+                        store.checkpoints(directory),
+                        config,
+                        deletes,
+                        store.strays(),
+                        store::context,
+                        clock))
                 .toList();
     }
 

@@ -22,6 +22,11 @@ public final class InitialVoters {
         folders(config).write(FILE, voters.stream().map(QuorumVoter::toString).toList());
     }
 
+    /** This node as the only voter. Nobody needs its address yet. */
+    public static QuorumVoter alone(BrokerConfig config) {
+        return new QuorumVoter(config.nodeId(), "localhost", 0);
+    }
+
     /** Reads the file; empty if there is none. */
     static Optional<List<QuorumVoter>> read(BrokerConfig config) throws IOException {
         return folders(config)

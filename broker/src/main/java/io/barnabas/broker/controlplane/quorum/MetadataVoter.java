@@ -8,7 +8,6 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.metadata.MetadataNode;
 import io.barnabas.metadata.MetadataNodeConfig;
 import io.barnabas.metadata.controller.ControllerConfig;
@@ -87,10 +86,9 @@ public final class MetadataVoter {
 
     /** The addresses of the initial voters of a new quorum, by node id; empty if this node joins an existing quorum. */
     public static SortedMap<Integer, HostPort> voters(BrokerConfig config) throws IOException {
-        var alone = new QuorumVoter(config.nodeId(), "localhost", 0);
         var named = areFixed(config)
                 ? config.quorumVoters()
-                : InitialVoters.read(config).orElse(List.of(alone));
+                : InitialVoters.read(config).orElse(List.of(InitialVoters.alone(config)));
         var voters = new TreeMap<Integer, HostPort>();
         named.forEach(voter -> voters.put(voter.id(), new HostPort(voter.host(), voter.port())));
         return voters;

@@ -7,7 +7,6 @@ import java.util.List;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.format.DirectoryIdentity;
-import io.barnabas.broker.format.LogDirContents;
 import io.barnabas.protocol.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +36,8 @@ public record NodeIdentity(String clusterId, List<Uuid> logDirIds, Uuid metadata
         }
         var clusterId = DirectoryIdentity.ensure(config);
         boolean isAlone = config.isSingleVoter() && !InitialVoters.isNone(config);
-        if (isAlone && !isKept) {
-            refuseLostMetadata(config, metadata.ours());
+        if (config.isController() && !isKept) {
+            LostMetadataCheck.refuseNewQuorum(config, clusterId, isAlone);
         }
         var identity = new NodeIdentity(
                 clusterId, DirectoryIdentity.directoryIds(config), DirectoryIdentity.metadataDirectoryId(config));
@@ -60,22 +59,6 @@ public record NodeIdentity(String clusterId, List<Uuid> logDirIds, Uuid metadata
                 DirectoryIdentity.lockOutKafka(dir);
             } catch (IOException e) {
                 LOG.debug("{} stays open to Apache Kafka", dir, e);
-            }
-        }
-    }
-
-    /**
-     * Refuses to start with partitions but without metadata, because the partitions would look like those of deleted
-     * topics. This applies only to a single voter: with several voters, the others have the metadata.
-     */
-    private static void refuseLostMetadata(BrokerConfig config, Path metadata) {
-        for (var dir : config.logDirs()) {
-            var partition = LogDirContents.somePartition(dir);
-            if (partition.isPresent()) {
-                throw new ConfigException("The cluster metadata in " + metadata + " is missing, but " + dir
-                        + " holds partitions such as " + partition.get()
-                        + ". Their records would be lost without it. Restore that directory, or correct metadata.log.dir. "
-                        + "To start an empty cluster instead, move the directories of the partitions away.");
             }
         }
     }

@@ -29,6 +29,7 @@ import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AbandonHistoryRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;
@@ -69,7 +70,9 @@ import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.RaftMessageRequest;
+import io.barnabas.protocol.message.RestoreTopicRequest;
 import io.barnabas.protocol.message.StopMirrorRequest;
+import io.barnabas.protocol.message.StrayLogsRequest;
 import io.barnabas.protocol.message.VoteRequest;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -126,7 +129,18 @@ class AclsIT {
                         "plugin.credentials")
                 .collect(Collectors.toMap(key -> key, key -> SECRET.repeat(6)));
         var users = List.of(
-                "nobody", "node", "operator", "viewer", "reader", "thief", "creator", "former", "bystander", "mover");
+                "watcher",
+                "restorer",
+                "nobody",
+                "node",
+                "operator",
+                "viewer",
+                "reader",
+                "thief",
+                "creator",
+                "former",
+                "bystander",
+                "mover");
         nodes = new GuardedNodes(home, users, secrets);
         nodes.startAll();
         for (var name : List.of(TOPIC, HIDDEN)) {
@@ -499,7 +513,12 @@ class AclsIT {
                 new DiskUsageRequest().brokerId(UNKNOWN_NODE),
                 new AbandonHistoryRequest().brokerId(UNKNOWN_NODE),
                 new StopMirrorRequest().brokerId(UNKNOWN_NODE));
-        var ofClients = EnumSet.of(ApiKey.NODE_REPORT, ApiKey.ALTER_MIRROR, ApiKey.DESCRIBE_MIRROR);
+        var ofClients = EnumSet.of(
+                ApiKey.NODE_REPORT,
+                ApiKey.ALTER_MIRROR,
+                ApiKey.DESCRIBE_MIRROR,
+                ApiKey.STRAY_LOGS,
+                ApiKey.RESTORE_TOPIC);
         assertEquals(
                 Stream.of(ApiKey.values())
                         .filter(api -> api.id() >= 1_000 && !ofClients.contains(api))
@@ -517,6 +536,26 @@ class AclsIT {
             for (var user : List.of("nobody", "operator", "node")) {
                 var response = ask(user, port, request, 0).toString();
                 assertEquals(!user.equals("node"), response.contains("errorCode=" + REFUSED), user + ": " + response);
+            }
+        }
+    }
+
+    @Test
+    @Order(3)
+    void onlyWhoMayAlterTheClusterSeesAndRestoresStrayLogs() throws IOException {
+        var claim = new StrayLogsRequest.StrayLogClaim().path("/").topicId(Uuid.random());
+        var ofAdministrators = List.of(
+                new StrayLogsRequest(),
+                new StrayLogsRequest().onlyCount(true).claims(List.of(claim)),
+                new RestoreTopicRequest());
+        allow("watcher", Operation.DESCRIBE, ResourceType.CLUSTER, CLUSTER);
+        allow("restorer", Operation.ALTER, ResourceType.CLUSTER, CLUSTER);
+        for (var user : List.of("nobody", "watcher", "restorer")) {
+            var count = ask(user, nodes.brokerPort(1), new StrayLogsRequest().onlyCount(true), 0);
+            assertEquals(user.equals("nobody"), count.toString().contains("errorCode=" + REFUSED), user);
+            for (var request : ofAdministrators) {
+                var response = ask(user, nodes.brokerPort(1), request, 0).toString();
+                assertEquals(!user.equals("restorer"), response.contains("errorCode=" + REFUSED), user + response);
             }
         }
     }

@@ -17,6 +17,7 @@ import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.controlplane.quorum.InitialVoters;
+import io.barnabas.broker.controlplane.quorum.LostMetadataCheck;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
@@ -300,8 +301,15 @@ public final class StorageTool {
         }
         var owner = DataOwner.of(config);
         try {
-            if (empty.contains(config.metadataLogDir())) {
-                writeVoters(config, isStandalone, initial.orElse(Map.of()));
+            boolean isLost = !empty.contains(config.metadataLogDir()) && hasLostMetadata(config);
+            if (isLost) {
+                out.println("The cluster metadata in " + config.metadataLogDir() + " is missing, so it is formatted"
+                        + " again. The partitions stay.");
+            }
+            if (empty.contains(config.metadataLogDir()) || isLost) {
+                // Beside partitions, the node begins a quorum of its own only if the file says so.
+                var alone = Map.of(InitialVoters.alone(config), Uuid.ZERO);
+                writeVoters(config, isStandalone && !isLost, initial.orElse(isStandalone ? alone : Map.of()));
                 writeFeatures(config, features);
                 writeUsers(config, users);
             }
@@ -315,6 +323,14 @@ public final class StorageTool {
             }
         } finally {
             owner.receiveNewFiles().forEach(out::println);
+        }
+    }
+
+    private static boolean hasLostMetadata(BrokerConfig config) {
+        try {
+            return LostMetadataCheck.isLost(config);
+        } catch (IOException e) {
+            throw new Refusal(DirectoryIdentity.unusable(config.metadataLogDir(), "read", e));
         }
     }
 

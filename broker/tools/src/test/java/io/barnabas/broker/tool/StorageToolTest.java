@@ -7,13 +7,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.controlplane.quorum.MetadataVoter;
+import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.format.DirectoryIdentity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class StorageToolTest {
@@ -50,6 +57,25 @@ class StorageToolTest {
         var formatted = run("format", "-t", "first", "-t=-abc", "--rel=4.0", "-c" + config, "-gs");
         assertTrue(formatted.text().contains("with metadata.version 4.0-IV3"), formatted::text);
         assertTrue(run("info", "--conf", config).text().contains("cluster.id=-abc,"));
+    }
+
+    /** Otherwise each of three such nodes would begin a cluster of its own. */
+    @Test
+    void aControllerThatLostOnlyItsMetadataStartsWhenItIsFormattedAgain() throws IOException {
+        var file = config("controller.quorum.bootstrap.servers=localhost:9093,localhost:9193");
+        var config = BrokerConfig.load(Path.of(file), Map.of());
+        assertEquals(0, run("format", "-t", "abc", "-c", file, "--standalone").code());
+        Files.createDirectory(dir.resolve("b/orders-0"));
+        var refusal = assertThrows(ConfigException.class, () -> NodeIdentity.of(config));
+        assertTrue(refusal.getMessage().contains("--no-initial-controllers -t abc"), refusal::getMessage);
+
+        assertEquals(0, run("format", "-t", "abc", "-c", file, "-g", "-N").code());
+        assertEquals("abc", NodeIdentity.of(config).clusterId());
+        assertEquals(Set.of(), MetadataVoter.voters(config).keySet());
+
+        assertEquals(0, run("format", "-t", "abc", "-c", file, "-g", "-s").code());
+        assertEquals("abc", NodeIdentity.of(config).clusterId());
+        assertEquals(Set.of(1), MetadataVoter.voters(config).keySet());
     }
 
     @Test

@@ -63,7 +63,9 @@ final class TopicCommands {
                     "TOPIC...",
                     "Deletes topics with all their records.",
                     parser -> parser.accepts(IF_EXISTS, "ignores topics that do not exist"),
-                    TopicCommands::delete));
+                    TopicCommands::delete),
+            RestoreCommands.STRAYS,
+            RestoreCommands.RESTORE);
 
     private TopicCommands() {}
 
@@ -188,15 +190,21 @@ final class TopicCommands {
         parser.accepts(IF_NOT_EXISTS, "ignores topics that exist already");
     }
 
-    private static void create(Call call) {
+    /** Parses the values of {@code --config}. */
+    static Map<String, String> configs(List<String> values) {
         Map<String, String> configs = new LinkedHashMap<>();
-        for (var config : call.values(CONFIG)) {
+        for (var config : values) {
             int equals = config.indexOf('=');
             if (equals < 1) {
                 throw new IllegalArgumentException("--config needs KEY=VALUE, not " + config + ".");
             }
             configs.put(config.substring(0, equals), config.substring(equals + 1));
         }
+        return configs;
+    }
+
+    private static void create(Call call) {
+        var configs = configs(call.values(CONFIG));
         int partitions = call.number(PARTITIONS).orElse(TopicAdmin.DEFAULT);
         int replicas = call.number(REPLICAS).orElse(TopicAdmin.DEFAULT);
         var admin = new TopicAdmin(call.client());

@@ -1,0 +1,104 @@
+package io.barnabas.broker.handler.cluster;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.HashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.Cost;
+import io.barnabas.broker.request.Declaration;
+import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.StrayLogsRequest;
+import io.barnabas.protocol.message.StrayLogsResponse;
+import io.barnabas.protocol.message.StrayLogsResponse.StrayLogReport;
+import io.barnabas.storage.store.LogStore;
+import io.barnabas.storage.store.StrayLog;
+
+/**
+ * API 1011 · StrayLogs · v0, which is our own. Counts, lists and claims the stray logs of this broker, for {@code
+ * barnabas topic restore}. Whoever may describe the cluster gets their number; everything else needs ALTER.
+ */
+public final class StrayLogsHandler implements Handler<StrayLogsRequest> {
+    private final LogStore logs;
+    private final Executor diskThreads;
+
+    public StrayLogsHandler(LogStore logs, Executor diskThreads) {
+        this.logs = logs;
+        this.diskThreads = diskThreads;
+    }
+
+    @Override
+    public ApiKey api() {
+        return ApiKey.STRAY_LOGS;
+    }
+
+    @Override
+    public Declaration declaration() {
+        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+    }
+
+    @Override
+    public CompletionStage<StrayLogsResponse> handle(RequestContext context, StrayLogsRequest request) {
+        boolean onlyCounts = request.onlyCount() && request.claims().isEmpty();
+        if (!onlyCounts && !context.allowsOnCluster(Operation.ALTER)) {
+            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
+        }
+        if (!onlyCounts && !logs.offline().isEmpty()) {
+            return CompletableFuture.completedFuture(refusal(
+                    ErrorCode.KAFKA_STORAGE_ERROR,
+                    "The log directories " + logs.offline() + " are offline, and may have stray logs. Repair them, or"
+                            + " remove them from log.dirs."));
+        }
+        return CompletableFuture.supplyAsync(() -> answer(request), diskThreads);
+    }
+
+    private StrayLogsResponse answer(StrayLogsRequest request) {
+        try {
+            if (!request.claims().isEmpty()) {
+                var topicIds = new HashMap<String, Uuid>();
+                request.claims().forEach(claim -> topicIds.put(claim.path(), claim.topicId()));
+                logs.strays().claim(topicIds);
+            }
+            if (request.onlyCount()) {
+                return new StrayLogsResponse().count(logs.strays().count());
+            }
+            var reports =
+                    logs.strays().list().stream().map(StrayLogsHandler::report).toList();
+            return new StrayLogsResponse().count(reports.size()).logs(reports);
+        } catch (NoSuchFileException e) {
+            return refusal(ErrorCode.INVALID_REQUEST, e.getFile() + " is not a stray log of this broker.");
+        } catch (IOException e) {
+            return refusal(ErrorCode.KAFKA_STORAGE_ERROR, "Cannot use the stray logs: " + e);
+        }
+    }
+
+    private static StrayLogReport report(StrayLog log) {
+        return new StrayLogReport()
+                .path(log.path().toString())
+                .topic(log.partition().topic())
+                .topicId(log.topicId())
+                .partition(log.partition().partition())
+                .startOffset(log.startOffset())
+                .endOffset(log.endOffset())
+                .leaderEpoch(log.leaderEpoch())
+                .sizeBytes(log.sizeBytes());
+    }
+
+    private static StrayLogsResponse refusal(ErrorCode error, String message) {
+        return new StrayLogsResponse().errorCode(error.code()).errorMessage(message);
+    }
+
+    @Override
+    public StrayLogsResponse failure(RequestContext context, StrayLogsRequest request, ErrorCode error) {
+        return refusal(error, error.message());
+    }
+}

@@ -1,0 +1,63 @@
+package io.barnabas.broker.tool.restore;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.Layouts;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.StrayLogsRequest;
+import io.barnabas.protocol.message.StrayLogsResponse;
+import io.barnabas.protocol.message.StrayLogsResponse.StrayLogReport;
+
+/** A stray log, and the broker that has it. */
+public record StrayReplica(int broker, StrayLogReport log) {
+    /** Raft's order of logs: a longer log of an earlier leader has records that were never committed. */
+    static final Comparator<StrayReplica> BY_PROGRESS = Comparator.<StrayReplica>comparingInt(
+                    replica -> replica.log.leaderEpoch())
+            .thenComparingLong(replica -> replica.log.endOffset())
+            .thenComparingLong(replica -> -replica.log.startOffset());
+
+    /**
+     * Lists the stray logs of all brokers, by topic and partition.
+     *
+     * @throws ApiException if a broker does not tell, because it may have the most complete log
+     */
+    public static List<StrayReplica> ofCluster(Client client) {
+        var replicas = new ArrayList<StrayReplica>();
+        for (var broker : new Layouts(client).registered()) {
+            int id = broker.brokerId();
+            if (broker.isFenced()) {
+                throw new ApiException(
+                        ErrorCode.BROKER_NOT_AVAILABLE,
+                        "Broker " + id + " is down, and may have stray logs. Start it. If it is lost for good, run"
+                                + " `kafka-cluster.sh unregister --id " + id + "`.");
+            }
+            ask(client, id, new StrayLogsRequest()).logs().forEach(log -> replicas.add(new StrayReplica(id, log)));
+        }
+        replicas.sort(Comparator.<StrayReplica, String>comparing(replica -> replica.log.topic())
+                .thenComparingInt(replica -> replica.log.partition())
+                .thenComparingInt(StrayReplica::broker));
+        return replicas;
+    }
+
+    static StrayLogsResponse ask(Client client, int broker, StrayLogsRequest request) {
+        try {
+            StrayLogsResponse response = client.ask(broker, request);
+            Client.check(response.errorCode(), response.errorMessage());
+            return response;
+        } catch (ApiException e) {
+            boolean mayBeOld = e.error() == ErrorCode.NETWORK_EXCEPTION || e.error() == ErrorCode.UNSUPPORTED_VERSION;
+            throw new ApiException(
+                    e.error(),
+                    "Broker " + broker + " does not report its stray logs. " + e.getMessage()
+                            + (mayBeOld ? " It must run the same release as this command." : ""));
+        }
+    }
+
+    boolean hasRecords() {
+        return log.sizeBytes() > 0;
+    }
+}

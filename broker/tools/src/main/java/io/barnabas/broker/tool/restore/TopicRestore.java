@@ -1,0 +1,171 @@
+package io.barnabas.broker.tool.restore;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.text.Size;
+import io.barnabas.broker.text.Spelling;
+import io.barnabas.broker.text.Table;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.RestoreTopicResponse;
+import io.barnabas.protocol.message.StrayLogsRequest;
+import io.barnabas.protocol.message.StrayLogsRequest.StrayLogClaim;
+
+/** One run of {@code barnabas topic restore}. */
+public final class TopicRestore {
+    private final Client client;
+    private final PrintStream out;
+
+    public TopicRestore(Client client, PrintStream out) {
+        this.client = client;
+        this.out = out;
+    }
+
+    /**
+     * Prints the plan, and carries it out if it is confirmed.
+     *
+     * @param names empty for all topics that have stray logs
+     * @throws ApiException with all obstacles before anything is changed, or if a topic is not restored whole
+     */
+    public void run(List<String> names, RestoreOptions options, boolean isConfirmed) {
+        var plans = plan(names, options);
+        if (plans.isEmpty()) {
+            out.println("There is nothing to restore.");
+            return;
+        }
+        print(plans);
+        if (!isConfirmed) {
+            out.println("Nothing was changed. Add --yes to restore them.");
+            return;
+        }
+        plans.forEach(this::restore);
+        out.println("Each restored partition has one replica. `barnabas topic replicate "
+                + plans.stream().map(RestorePlan::name).collect(Collectors.joining(" "))
+                + " --replicas N` adds more.");
+    }
+
+    private List<RestorePlan> plan(List<String> names, RestoreOptions options) {
+        var strays = StrayReplica.ofCluster(client).stream()
+                .collect(Collectors.groupingBy(stray -> stray.log().topic(), TreeMap::new, Collectors.toList()));
+        var topics = new Topics(client).all();
+        var plans = new ArrayList<RestorePlan>();
+        var obstacles = new ArrayList<String>();
+        for (var name :
+                names.isEmpty() ? strays.keySet() : names.stream().distinct().toList()) {
+            if (!strays.containsKey(name)) {
+                obstacles.add(
+                        "No broker has a stray log of " + name + "." + Spelling.suggestion(name, strays.keySet()));
+                continue;
+            }
+            try {
+                var plan = RestorePlan.of(strays.get(name), topics, options);
+                if (plan.isEmpty()) {
+                    explainExisting(plan, names.isEmpty(), obstacles);
+                } else {
+                    send(plan, true);
+                    plans.add(plan);
+                }
+            } catch (ApiException e) {
+                obstacles.add(e.getMessage());
+            }
+        }
+        if (!obstacles.isEmpty()) {
+            throw new ApiException(ErrorCode.INVALID_REQUEST, String.join("\n", obstacles) + "\nNothing was changed.");
+        }
+        // The coordinators forget what they have stored about topics that do not exist.
+        plans.sort(Comparator.comparing(RestorePlan::isInternal));
+        return plans;
+    }
+
+    /** Other replicas of a restored topic stay stray, so these are an obstacle only if they were asked for by name. */
+    private void explainExisting(RestorePlan plan, boolean isOneOfAll, List<String> obstacles) {
+        var sentence = plan.name() + " has all partitions of which there are stray logs. To read these logs, restore"
+                + " them with --as NAME.";
+        if (isOneOfAll) {
+            out.println(sentence);
+        } else {
+            obstacles.add(sentence);
+        }
+    }
+
+    private void print(List<RestorePlan> plans) {
+        var table = new Table("topic", "partitions", "offsets", "size", "brokers");
+        for (var plan : plans) {
+            var logs = plan.logs().values();
+            table.row(
+                    plan.name(),
+                    plan.firstPartition() + " to " + (plan.partitionCount() - 1),
+                    logs.stream()
+                            .mapToLong(stray ->
+                                    stray.log().endOffset() - stray.log().startOffset())
+                            .sum(),
+                    new Size(logs.stream()
+                            .mapToLong(stray -> stray.log().sizeBytes())
+                            .sum()),
+                    logs.stream().map(StrayReplica::broker).distinct().sorted().toList());
+        }
+        table.lines().forEach(out::println);
+        out.println();
+        for (var plan : plans) {
+            if (!plan.partitionsWithoutLog().isEmpty()) {
+                out.println("The partitions " + plan.partitionsWithoutLog() + " of " + plan.name() + " begin empty.");
+            }
+        }
+        plans.stream()
+                .map(RestorePlan::configs)
+                .filter(configs -> !configs.isEmpty())
+                .findFirst()
+                .ifPresent(configs -> out.println("The old configs are not in the logs. Restored topics get "
+                        + configs.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", ")) + "."));
+    }
+
+    private void restore(RestorePlan plan) {
+        Map<Integer, StrayLogsRequest> claims = new TreeMap<>();
+        for (var stray : plan.logs().values()) {
+            claims.computeIfAbsent(stray.broker(), broker -> new StrayLogsRequest().onlyCount(true))
+                    .claims()
+                    .add(new StrayLogClaim().path(stray.log().path()).topicId(plan.topicId()));
+        }
+        claims.forEach((broker, request) -> StrayReplica.ask(client, broker, request));
+        send(plan, false);
+        verify(plan);
+        out.println("Restored " + plan.name() + ".");
+    }
+
+    private void send(RestorePlan plan, boolean validateOnly) {
+        var request = plan.request(client.brokers().get(0).nodeId()).validateOnly(validateOnly);
+        RestoreTopicResponse response = client.ask(request);
+        var error = ErrorCode.of(response.errorCode());
+        if (error != ErrorCode.NONE) {
+            throw new ApiException(error, "Cannot restore " + plan.name() + ": " + response.errorMessage());
+        }
+    }
+
+    private void verify(RestorePlan plan) {
+        Map<TopicPartition, Long> expected = new HashMap<>();
+        plan.logs()
+                .forEach((partition, stray) -> expected.put(
+                        new TopicPartition(plan.name(), partition), stray.log().endOffset()));
+        var topics = new Topics(client);
+        topics.ready(plan.name(), false);
+        var ends = topics.offsets(expected.keySet(), Topics.LATEST);
+        expected.forEach((partition, end) -> {
+            if (ends.get(partition) < end) {
+                throw new ApiException(
+                        ErrorCode.KAFKA_STORAGE_ERROR,
+                        partition + " ends at offset " + ends.get(partition) + ", but its stray log at " + end
+                                + ". The log of its broker says why.");
+            }
+        });
+    }
+}

@@ -1,0 +1,220 @@
+package io.barnabas.broker.tool.command;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+import io.barnabas.broker.history.HistoryCheck;
+import io.barnabas.broker.testing.TestNodes;
+import io.barnabas.broker.tool.command.Running.Answer;
+import io.barnabas.storage.checkpoint.MetadataPosition;
+import io.barnabas.storage.file.RealDisk;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Nodes that are broker and controller lose their metadata, and get their topics back with the same offsets. */
+@Tag("slow")
+class TopicRestoreIT {
+    private static final String METADATA = "__cluster_metadata-1";
+
+    private final Path home;
+    private final TestNodes nodes;
+    private final Map<String, String> settings = new HashMap<>();
+    private int[] ids;
+
+    TopicRestoreIT(@TempDir Path home) throws Exception {
+        this.home = home;
+        nodes = new TestNodes(home, 3);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private void startCluster(int size) throws Exception {
+        ids = IntStream.rangeClosed(1, size).toArray();
+        settings.put("controller.quorum.voters", nodes.voters(ids));
+        settings.put("offsets.topic.num.partitions", "3");
+        settings.put("offsets.topic.replication.factor", Integer.toString(size));
+        settings.put("group.initial.rebalance.delay.ms", "0");
+        start();
+    }
+
+    private void start() throws Exception {
+        for (int id : ids) {
+            nodes.start(id, settings);
+        }
+        for (int id : ids) {
+            nodes.node(id);
+        }
+    }
+
+    private Path volume(int id) {
+        return home.resolve("node-" + id);
+    }
+
+    private void giveUpHistory() throws Exception {
+        var eras = new TreeSet<String>();
+        for (int id : ids) {
+            eras.add(MetadataPosition.read(new RealDisk(), volume(id))
+                    .orElseThrow()
+                    .era());
+        }
+        settings.put(HistoryCheck.ABANDON, String.join(",", eras));
+    }
+
+    private Answer run(String input, String command) {
+        return new Running("127.0.0.1:" + nodes.brokerPort(1), input, command).answer();
+    }
+
+    private String succeeds(String input, String command) {
+        var answer = run(input, command);
+        assertEquals(0, answer.code(), answer::toString);
+        return answer.out();
+    }
+
+    private void refuses(String command, String reason) {
+        var answer = run("", command);
+        assertEquals(1, answer.code(), answer::toString);
+        assertTrue(answer.err().contains(reason), answer::toString);
+    }
+
+    private void awaitStrays(int count) throws Exception {
+        TestNodes.await(
+                count + " stray logs",
+                () -> run("", "topic strays --json")
+                                .out()
+                                .lines()
+                                .filter(line -> line.contains("-stray"))
+                                .count()
+                        == count);
+    }
+
+    /** Reads and commits with Kafka's client, which checks the leader epoch and the topic id of a committed offset. */
+    private List<String> readAsGroup(int count) throws Exception {
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers", "127.0.0.1:" + nodes.brokerPort(1),
+                "group.id", "billing",
+                "group.protocol", "consumer",
+                "auto.offset.reset", "earliest");
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of("orders"));
+            var read = new ArrayList<String>();
+            TestNodes.await(count + " records", () -> {
+                consumer.poll(Duration.ofMillis(50)).forEach(each -> read.add(each.value() + "@" + each.offset()));
+                return read.size() >= count;
+            });
+            consumer.commitSync();
+            return read.stream().sorted().toList();
+        }
+    }
+
+    @Test
+    void threeNodesWithoutABackupGetTheirTopicsAndGroupsBack() throws Exception {
+        startCluster(3);
+        succeeds("", "topic create orders --partitions 3 --replicas 3");
+        succeeds("a\nb\n", "produce orders --partition 0");
+        assertEquals(List.of("a@0", "b@1"), readAsGroup(2));
+        // The last records have a later leader epoch, and are missing on this node.
+        nodes.stop(3);
+        succeeds("c\n", "produce orders --partition 0");
+        succeeds("d\n", "produce orders --partition 1");
+        nodes.stop(2);
+        nodes.stop(1);
+        for (int id : ids) {
+            new RealDisk().deleteRecursively(volume(id).resolve(METADATA));
+        }
+        giveUpHistory();
+        start();
+        awaitStrays(2 * 3 * 3);
+
+        assertTrue(succeeds("", "topic restore --all").contains("Nothing was changed"));
+        assertEquals("", succeeds("", "topic list --internal"));
+        succeeds("", "topic restore --all --yes");
+        assertEquals(List.of("c@2", "d@0"), readAsGroup(2));
+        assertTrue(succeeds("", "topic restore --all --yes").contains("There is nothing to restore"));
+
+        succeeds("", "topic replicate --all --replicas 3 --yes");
+        nodes.stop(2);
+        succeeds("e\n", "produce orders --partition 0");
+        assertEquals(List.of("e@3"), readAsGroup(1));
+        assertEquals("a\nb\nc\ne\n", succeeds("", "consume orders --partition 0"));
+    }
+
+    @Test
+    void aSingleNodeStartsWithoutItsMetadataOnlyIfItIsTold() throws Exception {
+        startCluster(1);
+        succeeds("a\n", "produce orders");
+        nodes.stop(1);
+        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
+        var refusal = assertThrows(Exception.class, this::start).getMessage();
+
+        giveUpHistory();
+        assertTrue(refusal.contains(HistoryCheck.ABANDON + "=" + settings.get(HistoryCheck.ABANDON)), refusal);
+        start();
+        awaitStrays(1);
+        succeeds("", "topic restore orders --yes");
+        assertEquals("a\n", succeeds("", "consume orders"));
+        assertTrue(succeeds("", "config show topic orders").matches("(?s).*retention.ms +-1.*"));
+    }
+
+    @Test
+    void whatABackupLacksComesBackAndEveryObstacleIsFoundFirst() throws Exception {
+        startCluster(1);
+        succeeds("", "topic create grown --partitions 1");
+        nodes.stop(1);
+        var backup = Files.createDirectory(home.resolve("backup"));
+        try (var files = Files.walk(volume(1).resolve(METADATA))) {
+            for (var file : files.toList()) {
+                Files.copy(file, backup.resolve(volume(1).relativize(file)));
+            }
+        }
+        start();
+        succeeds("", "topic grow grown 2");
+        succeeds("added\n", "produce grown --partition 1");
+        succeeds("old\n", "produce taken");
+        succeeds("", "topic create holed --partitions 2");
+        succeeds("second\n", "produce holed --partition 1");
+        nodes.stop(1);
+        new RealDisk().deleteRecursively(volume(1).resolve("holed-0"));
+        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
+        Files.move(backup.resolve(METADATA), volume(1).resolve(METADATA));
+        giveUpHistory();
+        start();
+        awaitStrays(3);
+        succeeds("new\n", "produce taken");
+
+        refuses("topic restore --all --yes", "There is another topic taken");
+        refuses("topic restore --all --yes", "partitions [0] of holed");
+        refuses("topic restore grown growm --yes", "Did you mean");
+        refuses("topic restore grown holed --as x", "are for one topic");
+        refuses("topic restore holed --partitions 2 --config retention.ms=soon --yes", "retention.ms");
+        awaitStrays(3);
+
+        succeeds("", "topic restore grown --yes");
+        succeeds("", "topic restore taken --as earlier --yes");
+        succeeds("", "topic restore holed --partitions 2 --yes");
+        nodes.stop(1);
+        start();
+        awaitStrays(0);
+        assertEquals("added\n", succeeds("", "consume grown"));
+        assertEquals("old\n", succeeds("", "consume earlier"));
+        assertEquals("new\n", succeeds("", "consume taken"));
+        assertEquals("second\n", succeeds("", "consume holed"));
+    }
+}
