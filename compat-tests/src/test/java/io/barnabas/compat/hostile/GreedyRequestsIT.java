@@ -1,0 +1,195 @@
+package io.barnabas.compat.hostile;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+import io.barnabas.compat.differential.Connection;
+import io.barnabas.compat.differential.SampleRequest;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/**
+ * A user with rights to one prefix sends valid but greedy requests of every API to a node with a heap of 128 MiB. The node
+ * may refuse them or close the connection. But it stays up, another user goes on working, and it starts again.
+ *
+ * <p>The seed chooses the order in which the pools are filled, and the sizes of the requests. {@code -Dgreedy.only=REGEX}
+ * runs only the steps with such a name, and {@code -Dgreedy.release=FOLDER} runs another distribution.
+ */
+@Tag("slow")
+@Timeout(900)
+class GreedyRequestsIT {
+    private static final Pattern ONLY = Pattern.compile(System.getProperty("greedy.only", ""));
+    private static final int CONNECTIONS_OF_REQUEST = 24;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path home;
+
+    private GreedyNode node;
+    private Random random;
+
+    @Test
+    void aSmallNodeOutlivesAGreedyUser() throws IOException {
+        run(1);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {2, 3, 4, 5, 6})
+    void withOtherSeeds(long seed) throws IOException {
+        run(seed);
+    }
+
+    private void run(long seed) throws IOException {
+        random = new Random(seed);
+        try (var started = new GreedyNode(home);
+                var user = started.logIn(GreedyNode.GREEDY)) {
+            node = started;
+            node.setUp();
+            var samples = SampleRequest.about(GreedyNode.TOPIC, node.topicId(), StateHoard.LARGE, StateHoard.LARGE);
+            assertEveryApiIsAmong(samples, user);
+            for (var hoard : StateHoard.forSamples()) {
+                node.awaitSuccess(hoard.name(), () -> hoard.step().take(user, 0));
+                hoard.fill(user);
+            }
+
+            var hoards = new ArrayList<>(StateHoard.all(node.topicId()));
+            Collections.shuffle(hoards, random);
+            hoards.forEach(hoard -> step("hoard " + hoard.name(), () -> System.out.println(hoard.fill(user))));
+            step("the other user begins something new", this::assertOtherCanBegin);
+            samples.forEach(sample -> step("inflate " + sample.name(), () -> inflate(sample, user)));
+            step(
+                    "connections that wait",
+                    () -> hold(300, Connection.frame(GreedyMessages.waitingFetch(5_000), (short) 12, 0, "")));
+            step("connections with long names", () -> hold(3_000, introduction()));
+
+            node.assertAlive();
+            node.restart();
+            node.assertServesOther();
+            assertCanDelete(user);
+            node.assertAlive();
+        }
+    }
+
+    private static void assertEveryApiIsAmong(List<SampleRequest> samples, PlainLogin user) {
+        ApiVersionsResponseData offered =
+                user.ask(new ApiVersionsRequestData().setClientSoftwareName("n").setClientSoftwareVersion("1"), 3);
+        var unknown = new TreeSet<Short>();
+        offered.apiKeys().forEach(api -> unknown.add(api.apiKey()));
+        samples.forEach(sample -> unknown.remove(sample.message().apiKey()));
+        assertEquals(
+                new TreeSet<>(),
+                unknown,
+                "APIs without a row in GuardedRequests. If one stores something, it also needs a StateHoard");
+    }
+
+    private void step(String name, Runnable greed) {
+        if (!ONLY.matcher(name).find()) {
+            return;
+        }
+        long startNanos = System.nanoTime();
+        try {
+            greed.run();
+            node.assertServesOther();
+        } catch (AssertionError e) {
+            throw new AssertionError("After the step \"" + name + "\", in " + home + ": " + e.getMessage(), e);
+        }
+        System.out.println(name + " took " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
+    }
+
+    private void assertOtherCanBegin() {
+        try (var other = node.logIn(GreedyNode.OTHER)) {
+            GreedyNode.beginningsOfOther()
+                    .forEach((request, version) ->
+                            assertEquals(Errors.NONE, other.errorOf(request, version), request::toString));
+        }
+    }
+
+    /** Sends each inflation as large as the node takes it, and then the dearest on many connections at once. */
+    private void inflate(SampleRequest sample, PlainLogin user) {
+        ByteBuffer dearest = null;
+        long mostBytes = 0;
+        for (var inflation : RequestInflation.of(sample)) {
+            int most = sample.needsCluster() ? 2_000 : 30_000;
+            for (int entries = most / 2 + random.nextInt(most / 2); entries > 0; entries /= 5) {
+                var frame = inflation.frame(entries);
+                if (frame == null) {
+                    break;
+                }
+                var response = user.send(frame) ? user.receive() : null;
+                if (response != null) {
+                    if (frame.remaining() + response.remaining() > mostBytes) {
+                        mostBytes = frame.remaining() + response.remaining();
+                        dearest = frame;
+                    }
+                    break;
+                }
+                try {
+                    node.assertServesOther();
+                } catch (AssertionError e) {
+                    throw new AssertionError(inflation + " with " + entries + " entries: " + e.getMessage(), e);
+                }
+            }
+        }
+        if (dearest != null && !sample.needsCluster()) {
+            var crowd = crowd(CONNECTIONS_OF_REQUEST, dearest);
+            try {
+                node.assertServesOther();
+                crowd.forEach(PlainLogin::receive);
+            } finally {
+                crowd.forEach(PlainLogin::close);
+            }
+        }
+    }
+
+    private static ByteBuffer introduction() {
+        var name = "x".repeat(30_000);
+        var request = new ApiVersionsRequestData().setClientSoftwareName(name).setClientSoftwareVersion(name);
+        return Connection.frame(request, (short) 3, 0, name);
+    }
+
+    /** The other user works while the connections are open. */
+    private void hold(int connections, ByteBuffer frame) {
+        var crowd = crowd(connections, frame);
+        try {
+            node.assertServesOther();
+        } finally {
+            crowd.forEach(PlainLogin::close);
+        }
+    }
+
+    private List<PlainLogin> crowd(int connections, ByteBuffer frame) {
+        var crowd = new ArrayList<PlainLogin>();
+        for (int i = 0; i < connections; i++) {
+            crowd.add(node.logIn(GreedyNode.GREEDY));
+            crowd.get(i).send(frame);
+        }
+        return crowd;
+    }
+
+    private void assertCanDelete(PlainLogin user) {
+        user.close();
+        var config = GreedyMessages.setConfig(
+                GreedyMessages.OF_GROUP, List.of(StateHoard.LARGE), "streams.rack.aware.assignment.tags", null);
+        assertEquals(Errors.NONE, user.errorOf(config, 1));
+        var topic = new DeleteTopicsRequestData().setTimeoutMs(30_000).setTopicNames(List.of(GreedyNode.TOPIC));
+        assertEquals(Errors.NONE, user.errorOf(topic, 5));
+    }
+}
