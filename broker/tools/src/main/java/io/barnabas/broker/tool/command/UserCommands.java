@@ -1,8 +1,11 @@
 package io.barnabas.broker.tool.command;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,6 +26,11 @@ final class UserCommands {
     private static final String MECHANISM = "mechanism";
     private static final String WITH_ACLS = "with-acls";
     private static final int MAX_NAME_CHARS = 255;
+    /**
+     * A request can set only one mechanism of a user. Until {@code user add} has set both, the first has this many
+     * iterations, by which a repeat tells an unfinished user from one that has only this mechanism on purpose.
+     */
+    private static final int UNFINISHED_ITERATIONS = Scram.MIN_ITERATIONS + 1;
     /** After these errors nothing has changed. A login may fail when a request that took effect is repeated. */
     private static final Set<ErrorCode> REFUSALS = Set.of(
             ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -52,9 +60,11 @@ final class UserCommands {
             new Command(
                     "user remove",
                     "USER",
-                    "Removes the password of a user. Its open connections go on, with the permissions that it still has.",
+                    "Removes the password and the delegation tokens of a user. Its open connections go on, with the permissions that it still has.",
                     parser -> parser.accepts(WITH_ACLS, "also removes its ACLs"),
                     UserCommands::remove));
+
+    private record Credential(Scram mechanism, int iterations) {}
 
     private UserCommands() {}
 
@@ -80,38 +90,52 @@ final class UserCommands {
                         .orElseThrow(() -> new IllegalArgumentException(
                                 "--" + MECHANISM + " must be SCRAM-SHA-256 or SCRAM-SHA-512, not " + name + "."))))
                 .orElse(List.of(Scram.values()));
-        if (!new UserAdmin(call.client()).mechanisms(user).isEmpty()) {
+        var existing = new UserAdmin(call.client()).mechanisms(user);
+        var strongest = mechanisms.get(mechanisms.size() - 1);
+        if (!existing.isEmpty() && !existing.equals(Map.of(strongest, UNFINISHED_ITERATIONS))) {
             throw new ApiException(
                     ErrorCode.DUPLICATE_RESOURCE,
                     "The user " + user + " exists already. \"barnabas user password\" changes its password.");
         }
-        setPassword(call, user, mechanisms, "Created the user " + user + ".");
+        var steps = new ArrayList<Credential>();
+        if (mechanisms.size() > 1) {
+            steps.add(new Credential(strongest, UNFINISHED_ITERATIONS));
+        }
+        mechanisms.forEach(mechanism -> steps.add(new Credential(mechanism, Scram.MIN_ITERATIONS)));
+        setPassword(call, user, steps, "Created the user " + user + ".");
     }
 
     private static void password(Call call) throws IOException {
         var user = name(call);
-        setPassword(call, user, existing(call, user), "Changed the password of " + user + ".");
+        // Client files use the strongest mechanism, so it comes first.
+        var iterations = existing(call, user);
+        var steps = iterations.keySet().stream()
+                .sorted(Comparator.reverseOrder())
+                .map(mechanism -> new Credential(mechanism, iterations.get(mechanism)))
+                .toList();
+        setPassword(call, user, steps, "Changed the password of " + user + ".");
         if (!UserFiles.areWanted(call) && LoginFiles.userOf(call.clientFile()).equals(Optional.of(user))) {
             call.streams().err().println("Your client file still has the old password.");
         }
     }
 
-    /** The mechanisms of a user, the strongest last. */
-    private static List<Scram> existing(Call call, String user) {
+    /** The mechanisms of a user, with their iterations. */
+    private static Map<Scram, Integer> existing(Call call, String user) {
         var admin = new UserAdmin(call.client());
-        var mechanisms = admin.mechanisms(user).keySet();
+        var mechanisms = admin.mechanisms(user);
         if (mechanisms.isEmpty()) {
             throw new ApiException(
                     ErrorCode.RESOURCE_NOT_FOUND,
                     "There is no user " + user + "."
                             + Spelling.suggestion(user, admin.all().keySet()));
         }
-        return mechanisms.stream().sorted().toList();
+        return mechanisms;
     }
 
-    private static void setPassword(Call call, String user, List<Scram> mechanisms, String done) throws IOException {
+    private static void setPassword(Call call, String user, List<Credential> steps, String done) throws IOException {
         var admin = new UserAdmin(call.client());
-        var iterations = admin.mechanisms(user);
+        var mechanisms =
+                steps.stream().map(Credential::mechanism).distinct().sorted().toList();
         var password = NewPassword.of(call, UserFiles.areWanted(call));
         boolean isPrinted = password.isGenerated() && !UserFiles.areWanted(call);
         try (var files = new UserFiles()) {
@@ -119,9 +143,8 @@ final class UserCommands {
             boolean hasChanged = false;
             List<String> written;
             try {
-                for (var mechanism : mechanisms) {
-                    admin.alter(new UserAdmin.Changes(user)
-                            .set(mechanism, password.text(), iterations.getOrDefault(mechanism, Scram.MIN_ITERATIONS)));
+                for (var step : steps) {
+                    admin.alter(new UserAdmin.Changes(user).set(step.mechanism(), password.text(), step.iterations()));
                     hasChanged = true;
                 }
                 written = files.publish();
@@ -130,7 +153,7 @@ final class UserCommands {
                     call.streams()
                             .err()
                             .println("The new password of " + user
-                                    + " may have taken effect, for some or all mechanisms."
+                                    + " may have taken effect, for some or all mechanisms. Repeat the command to set all."
                                     + (isPrinted ? " It is:" : ""));
                     files.keep().forEach(call.streams().err()::println);
                     if (isPrinted) {
@@ -155,10 +178,17 @@ final class UserCommands {
         if (LoginFiles.userOf(call.clientFile()).equals(Optional.of(user))) {
             throw new IOException("You are logged in as " + user + ". Use the client file of another administrator.");
         }
-        for (var mechanism : existing(call, user)) {
-            new UserAdmin(call.client()).alter(new UserAdmin.Changes(user).delete(mechanism));
+        var admin = new UserAdmin(call.client());
+        var tokens = new UserTokens(call, user);
+        // A repeat finds only tokens, and so does a user that logs in without SCRAM.
+        if (!admin.mechanisms(user).isEmpty() || !tokens.exist()) {
+            for (var mechanism : existing(call, user).keySet()) {
+                admin.alter(new UserAdmin.Changes(user).delete(mechanism));
+            }
+            call.out().println("Removed the user " + user + ".");
         }
-        call.out().println("Removed the user " + user + ".");
+        // After the password, with which the user could get new tokens.
+        tokens.remove();
         try {
             removeOrCountAcls(call, Acl.allOf(AclWords.USER_TYPE + user));
         } catch (ApiException e) {

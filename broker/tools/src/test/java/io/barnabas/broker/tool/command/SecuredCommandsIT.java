@@ -24,6 +24,8 @@ import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.storage.testing.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -61,6 +63,7 @@ class SecuredCommandsIT {
         settings.put("listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config", SCRAM + ";");
         settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:admin; User:ANONYMOUS");
+        settings.put("delegation.token.secret.key", "key");
         settings.put("offsets.topic.replication.factor", "1");
         settings.put("offsets.topic.num.partitions", "1");
         settings.put("group.initial.rebalance.delay.ms", "0");
@@ -261,6 +264,56 @@ class SecuredCommandsIT {
         assertSays(draft.toString(), half);
         Files.copy(draft, file("draft"));
         eventually("draft", "topic list", 0);
+    }
+
+    @Test
+    void aRepeatCompletesAUserThatGotOnlyOneMechanism() throws IOException {
+        var half = withErrors("user add hal --generate", ErrorCode.REQUEST_TIMED_OUT);
+        assertSays("Repeat the command", half);
+        shows("user list", "\nhal +SCRAM-SHA-512");
+
+        addUser("hal");
+        shows("user list", "\nhal +SCRAM-SHA-256, ?SCRAM-SHA-512");
+        fails("", "user add hal --generate", "exists already");
+
+        done("admin", "user add one --generate --mechanism SCRAM-SHA-512");
+        fails("", "user add one --generate", "exists already");
+    }
+
+    @Test
+    void theTokensOfAUserEndWithIt() throws Exception {
+        addUser("tom");
+        addUser("una");
+        var ofTom = createToken("tom", "una");
+        var ofUna = createToken("una", "tom");
+        eventually("token-of-tom", "topic list", 0);
+
+        var removed = as("admin", "", "user remove tom");
+        assertEquals(0, removed.code(), removed::toString);
+        assertTrue(removed.out().contains("Removed the delegation token " + ofTom), removed::toString);
+        assertSays(ofUna + " of another user", removed);
+        assertSays("uthentication failed", eventually("token-of-tom", "topic list", 1));
+        eventually("token-of-una", "topic list", 0);
+    }
+
+    /** Returns the id, and writes the client file token-of-OWNER. */
+    private static String createToken(String owner, String renewer) throws Exception {
+        var settings = new HashMap<>(ClientFile.properties(file(owner).toString()));
+        settings.put("bootstrap.servers", secured);
+        try (var admin = Admin.create(new HashMap<String, Object>(settings))) {
+            var options = new CreateDelegationTokenOptions().renewers(List.of(new KafkaPrincipal("User", renewer)));
+            var token = admin.createDelegationToken(options).delegationToken().get();
+            var id = token.tokenInfo().tokenId();
+            settings.put(
+                    "sasl.jaas.config",
+                    SCRAM + " tokenauth=true username=\"" + id + "\" password=\"" + token.hmacAsBase64String() + "\";");
+            var properties = new Properties();
+            properties.putAll(settings);
+            try (var out = Files.newOutputStream(file("token-of-" + owner))) {
+                properties.store(out, null);
+            }
+            return id;
+        }
     }
 
     private static Answer withErrors(String command, ErrorCode... errors) throws IOException {

@@ -1,0 +1,88 @@
+package io.barnabas.broker.tool.command;
+
+import java.util.List;
+import java.util.Set;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.DescribeDelegationTokenRequest;
+import io.barnabas.protocol.message.DescribeDelegationTokenRequest.DescribeDelegationTokenOwner;
+import io.barnabas.protocol.message.DescribeDelegationTokenResponse;
+import io.barnabas.protocol.message.DescribeDelegationTokenResponse.DescribedDelegationToken;
+import io.barnabas.protocol.message.ExpireDelegationTokenRequest;
+import io.barnabas.protocol.message.ExpireDelegationTokenResponse;
+
+/** The delegation tokens of a user that is being removed. They would go on opening connections without its password. */
+final class UserTokens {
+    private static final String USER = "User";
+    /** A negative period removes the token. */
+    private static final long AT_ONCE = -1;
+
+    private static final Set<ErrorCode> GONE = Set.of(ErrorCode.NONE, ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
+
+    private final Call call;
+    private final String user;
+
+    UserTokens(Call call, String user) {
+        this.call = call;
+        this.user = user;
+    }
+
+    /** Whether the user owns a token that this client can see. */
+    boolean exist() {
+        return describe().tokens().stream().anyMatch(this::isOwn);
+    }
+
+    /** Removes the user's own tokens, and names those of others whose passwords it could read. */
+    void remove() {
+        var response = describe();
+        var error = ErrorCode.of(response.errorCode());
+        if (error == ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED) {
+            warn("If the cluster has delegation tokens, those of " + user + " remain. To remove them, repeat this"
+                    + " command with a password or a client certificate.");
+            return;
+        } else if (error != ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED) {
+            Client.check(response.errorCode(), null);
+        }
+        for (var token : response.tokens()) {
+            if (isOwn(token)) {
+                remove(token);
+            } else {
+                warn(user + " has requested or may renew the delegation token " + token.tokenId()
+                        + " of another user, and may know its password. That token remains.");
+            }
+        }
+    }
+
+    private void remove(DescribedDelegationToken token) {
+        ExpireDelegationTokenResponse response = call.client()
+                .ask(new ExpireDelegationTokenRequest().hmac(token.hmac()).expiryTimePeriodMs(AT_ONCE));
+        var error = ErrorCode.of(response.errorCode());
+        if (!GONE.contains(error)) {
+            throw new ApiException(
+                    error,
+                    "The delegation token " + token.tokenId() + " of " + user + " still logs in (" + error
+                            + "). Repeat this command with ALTER on the cluster, once all controllers run this release.");
+        }
+        call.out().println("Removed the delegation token " + token.tokenId() + ".");
+    }
+
+    private boolean isOwn(DescribedDelegationToken token) {
+        return token.principalType().equals(USER) && token.principalName().equals(user);
+    }
+
+    private DescribeDelegationTokenResponse describe() {
+        if (!call.client().supports(ApiKey.DESCRIBE_DELEGATION_TOKEN, 1)) {
+            return new DescribeDelegationTokenResponse();
+        }
+        var owner = new DescribeDelegationTokenOwner().principalType(USER).principalName(user);
+        return call.client().ask(new DescribeDelegationTokenRequest().owners(List.of(owner)));
+    }
+
+    private void warn(String sentence) {
+        call.out().flush();
+        call.streams().err().println(sentence);
+    }
+}
