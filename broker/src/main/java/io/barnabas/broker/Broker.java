@@ -22,6 +22,7 @@ import io.barnabas.broker.config.SecurityWarnings;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
 import io.barnabas.broker.controlplane.publisher.HeapWarnings;
+import io.barnabas.broker.controlplane.publisher.MetadataHeapUse;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
@@ -170,6 +171,7 @@ public final class Broker implements AutoCloseable {
         crowded.ifPresent(LOG::warn);
         broker.openLogs(identity, this::onFatalDiskFailure);
         startControlPlane(controllers, identity);
+        controllers.metadata().listen(parts.add(new MetadataHeapUse(config.nodeId())));
         if (crowded.isEmpty()) {
             HeapWarnings.ofMetadata(heap, controllers.metadata().image(), config.nodeId())
                     .ifPresent(LOG::warn);

@@ -36,6 +36,7 @@ import io.barnabas.broker.handler.controller.ControllerRegistrationHandler;
 import io.barnabas.broker.handler.controller.DiskUsageHandler;
 import io.barnabas.broker.handler.controller.ForwardToControllerHandler;
 import io.barnabas.broker.handler.controller.FullLogDirsHandler;
+import io.barnabas.broker.handler.controller.ScopedCalls;
 import io.barnabas.broker.handler.controller.StopMirrorHandler;
 import io.barnabas.broker.handler.security.SecurityHandlers;
 import io.barnabas.broker.handler.topic.AlterPartitionReassignmentsHandler;
@@ -81,18 +82,16 @@ final class ControllerHandlers {
         var handlers = new ArrayList<Handler<?>>();
         handlers.add(ApiVersionsHandler.ofController(
                 () -> handlers, new Features(cluster::image, config.kraftVersion()), cluster, onNode));
-        handlers.add(new CreateTopicsHandler(new MutationCall<>(controller::createTopics)));
+        var scoped = new ScopedCalls(controller);
+        handlers.add(new CreateTopicsHandler(scoped::createTopics));
         handlers.add(new DeleteTopicsHandler(
                 new MutationCall<>(controller::deleteTopics), cluster, config.booleanValue("delete.topic.enable")));
-        handlers.add(new CreatePartitionsHandler(new MutationCall<>(controller::createPartitions)));
+        handlers.add(new CreatePartitionsHandler(scoped::createPartitions));
         handlers.add(new ElectLeadersHandler(call(controller::electLeaders)));
         handlers.add(new AlterPartitionReassignmentsHandler(call(controller::alterPartitionReassignments)));
         handlers.add(new ListPartitionReassignmentsHandler(cluster));
         handlers.addAll(ConfigHandlers.ofController(
-                new NodeConfig(config),
-                cluster,
-                call(controller::alterConfigs),
-                call(controller::incrementalAlterConfigs)));
+                new NodeConfig(config), cluster, scoped::alterConfigs, scoped::incrementalAlterConfigs));
         handlers.add(new DescribeControllersHandler(cluster, self, quorum));
         var observers = new Observers(
                 call(controller::heartbeat), () -> controller.image().index(), clock);
@@ -111,7 +110,8 @@ final class ControllerHandlers {
         handlers.add(new BalanceReportHandler(balance::describe));
         handlers.add(new RestoreTopicHandler(call(controller::restoreTopic), config));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
-        handlers.add(new AlterMirrorHandler((context, request) -> controller.alterMirror(request, clock.nowMs())));
+        handlers.add(new AlterMirrorHandler((context, request) -> controller.alterMirror(
+                request, clock.nowMs(), context.principal().text())));
         handlers.add(new StopMirrorHandler((context, request) -> controller.stopMirror(request, clock.nowMs())));
         handlers.add(new ControllerRegistrationHandler(call(controller::registerController)));
         handlers.addAll(List.of(ofQuorum));

@@ -9,7 +9,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * A row of {@link GuardedRequests}, for the tests of other packages.
  *
- * @param needsCluster whether it needs a right to the cluster
+ * @param needsCluster whether it needs a permission on the cluster
  */
 public record SampleRequest(String name, ApiMessage message, short version, boolean needsCluster) {
     /** Follow the name of the group to name groups of the other protocols. */

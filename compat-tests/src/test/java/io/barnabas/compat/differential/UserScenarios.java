@@ -72,7 +72,9 @@ final class UserScenarios {
         steps.as("alice", all(), version);
         for (var other : List.of(hmac, new byte[64], new byte[0])) {
             steps.as("admin", renew(other, -1), lower);
-            steps.as("admin", expire(other, -1), lower);
+            // Unlike in Kafka, an administrator may remove any token.
+            steps.as("carol", expire(other, -1), lower);
+            steps.as("admin", expire(other, HOUR_MS), lower);
         }
         long expiryMs =
                 ((ExpireDelegationTokenResponseData) steps.as("alice", expire(brief, 0), lower)).expiryTimestampMs();

@@ -251,7 +251,7 @@ final class GreedyMessages {
         return new StreamsGroupHeartbeatRequestData()
                 .setGroupId(group)
                 .setMemberId(member)
-                .setProcessId(tag)
+                .setProcessId(member)
                 .setClientTags(List.of(new StreamsGroupHeartbeatRequestData.KeyValue()
                         .setKey(tag)
                         .setValue(tag)))

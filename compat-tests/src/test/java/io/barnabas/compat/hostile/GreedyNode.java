@@ -31,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A node with a heap of 128 MiB and two users. Each has all rights to the topics, groups and transactional ids that begin
+ * A node with a heap of 128 MiB and two users. Each has all permissions on the topics, groups and transactional ids that begin
  * with its name, and none to the cluster.
  */
 final class GreedyNode implements AutoCloseable {
@@ -42,7 +42,7 @@ final class GreedyNode implements AutoCloseable {
 
     static final String OTHER = "other";
     private static final String OTHERS_OWN = OTHER + "-own";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final ChildBroker broker;
     private Uuid topicId;

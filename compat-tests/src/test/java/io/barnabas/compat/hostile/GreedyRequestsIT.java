@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * A user with rights to one prefix sends valid but greedy requests of every API to a node with a heap of 128 MiB. The node
+ * A user with permissions on one prefix sends valid but greedy requests of every API to a node with a heap of 128 MiB. The node
  * may refuse them or close the connection. But it stays up, another user goes on working, and it starts again.
  *
  * <p>The seed chooses the order in which the pools are filled, and the sizes of the requests. {@code -Dgreedy.only=REGEX}

@@ -150,7 +150,7 @@ record RequestInflation(SampleRequest sample, List<Field> path, Kind kind) {
         }
     }
 
-    /** Keeps the beginning, for which the user has rights. */
+    /** Keeps the beginning, for which the user has permissions. */
     private String renamed(String name, int number) {
         return name + "-" + number + (kind == Kind.LONG_NAMES ? "x".repeat(LONG_NAME_CHARS) : "");
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.barnabas.metadata.image.ClientQuotasImage;
+import io.barnabas.metadata.image.HeapWeight;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.QuotaEntity;
 import io.barnabas.protocol.ErrorCode;
@@ -37,20 +38,26 @@ final class ClientQuotasDecider {
     private final Set<String> knownHosts;
     private final Map<QuotaEntity, Refusal> outcomes = new LinkedHashMap<>();
     private final List<ClientQuotaRecord> records = new ArrayList<>();
+    private final SettingsRoom room;
     private final ChangeNote note;
     private int entities;
 
-    private ClientQuotasDecider(ClientQuotasImage quotas, String requester, Set<String> knownHosts) {
+    private ClientQuotasDecider(ClientQuotasImage quotas, String requester, Set<String> knownHosts, SettingsRoom room) {
         this.quotas = quotas;
         this.knownHosts = knownHosts;
+        this.room = room;
         note = new ChangeNote(requester);
         entities = quotas.all().size();
     }
 
     /** @param knownHosts the names of the request's {@code ip} entities that are addresses or could be resolved */
     static Decision<AlterClientQuotasResponse> alter(
-            MetadataImage image, AlterClientQuotasRequest request, String requester, Set<String> knownHosts) {
-        var decider = new ClientQuotasDecider(image.clientQuotas(), requester, knownHosts);
+            MetadataImage image,
+            AlterClientQuotasRequest request,
+            String requester,
+            Set<String> knownHosts,
+            SettingsRoom room) {
+        var decider = new ClientQuotasDecider(image.clientQuotas(), requester, knownHosts, room);
         request.entries().forEach(decider::alter);
         if (decider.records.size() > Decision.MAX_RECORDS) {
             decider.outcomes.replaceAll((entity, outcome) -> SecurityLimits.TOO_MANY_CHANGES);
@@ -77,6 +84,13 @@ final class ClientQuotasDecider {
             } else if (++entities > SecurityLimits.MAX_QUOTA_ENTITIES) {
                 return SecurityLimits.full(SecurityLimits.MAX_QUOTA_ENTITIES, "entities with quotas");
             }
+        }
+        var full = room.addOfCluster(ops.stream()
+                .filter(op -> op.remove() == current.containsKey(op.key()))
+                .mapToLong(op -> (op.remove() ? -1 : 1) * HeapWeight.ofQuota(entity, op.key()))
+                .sum());
+        if (full != null) {
+            return full;
         }
         for (var op : ops) {
             if (op.remove() && current.containsKey(op.key())) {

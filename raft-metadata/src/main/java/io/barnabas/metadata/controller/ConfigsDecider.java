@@ -50,7 +50,13 @@ final class ConfigsDecider {
         }
     }
 
-    private record Resource(byte type, String name) {}
+    /** Comparable, so that a hash map stays fast if a client sends names with the same hash code. */
+    private record Resource(byte type, String name) implements Comparable<Resource> {
+        @Override
+        public int compareTo(Resource other) {
+            return type == other.type ? name.compareTo(other.name) : Byte.compare(type, other.type);
+        }
+    }
 
     /** Sets the configs of a topic that is being created. */
     Change set(MetadataImage image, String topic, Map<String, String> values) {
@@ -59,6 +65,12 @@ final class ConfigsDecider {
     }
 
     Decision<IncrementalAlterConfigsResponse> alter(MetadataImage image, IncrementalAlterConfigsRequest request) {
+        return alter(image, request, RequesterScope.EVERYTHING);
+    }
+
+    Decision<IncrementalAlterConfigsResponse> alter(
+            MetadataImage image, IncrementalAlterConfigsRequest request, RequesterScope scope) {
+        var room = new SettingsRoom(image, rules.heap(), scope);
         var response = new IncrementalAlterConfigsResponse();
         var twice = twice(request.resources().stream()
                 .map(resource -> new Resource(resource.resourceType(), resource.resourceName()))
@@ -67,7 +79,7 @@ final class ConfigsDecider {
         for (var resource : request.resources()) {
             var key = new Resource(resource.resourceType(), resource.resourceName());
             var change = twice.contains(key) ? Change.refused(namedTwice()) : change(image, key, resource.configs());
-            var outcome = outcome(change, records);
+            var outcome = outcome(key, change, room, records);
             response.responses()
                     .add(new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse()
                             .resourceType(resource.resourceType())
@@ -80,6 +92,11 @@ final class ConfigsDecider {
 
     /** Replaces all configs of each resource. */
     Decision<AlterConfigsResponse> replace(MetadataImage image, AlterConfigsRequest request) {
+        return replace(image, request, RequesterScope.EVERYTHING);
+    }
+
+    Decision<AlterConfigsResponse> replace(MetadataImage image, AlterConfigsRequest request, RequesterScope scope) {
+        var room = new SettingsRoom(image, rules.heap(), scope);
         var response = new AlterConfigsResponse();
         var twice = twice(request.resources().stream()
                 .map(resource -> new Resource(resource.resourceType(), resource.resourceName()))
@@ -88,7 +105,7 @@ final class ConfigsDecider {
         for (var resource : request.resources()) {
             var key = new Resource(resource.resourceType(), resource.resourceName());
             var change = twice.contains(key) ? Change.refused(namedTwice()) : replace(image, key, resource.configs());
-            var outcome = outcome(change, records);
+            var outcome = outcome(key, change, room, records);
             response.responses()
                     .add(new AlterConfigsResponse.AlterConfigsResourceResponse()
                             .resourceType(resource.resourceType())
@@ -99,12 +116,16 @@ final class ConfigsDecider {
         return Decision.of(request.validateOnly() ? List.of() : records, response);
     }
 
-    private static Refusal outcome(Change change, List<ApiMessage> records) {
+    private static Refusal outcome(Resource resource, Change change, SettingsRoom room, List<ApiMessage> records) {
         if (change.refusal() != null) {
             return change.refusal();
         }
         if (records.size() + change.records().size() > Decision.MAX_RECORDS) {
             return Refusal.tooLarge();
+        }
+        var refusal = room.addConfigs(ResourceType.of(resource.type()), resource.name(), change.records());
+        if (refusal != null) {
+            return refusal;
         }
         records.addAll(change.records());
         return new Refusal(ErrorCode.NONE, null);

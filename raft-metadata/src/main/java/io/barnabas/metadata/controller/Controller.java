@@ -198,12 +198,13 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<CreateTopicsResponse> createTopics(CreateTopicsRequest request) {
-        return createTopics(request, count -> true);
+        return createTopics(request, count -> true, RequesterScope.EVERYTHING);
     }
 
     /** Changes a topic only if the quota accepts the number of partitions that the change concerns. */
-    public CompletionStage<CreateTopicsResponse> createTopics(CreateTopicsRequest request, IntPredicate quota) {
-        return call(now -> topics.create(now, request, quota));
+    public CompletionStage<CreateTopicsResponse> createTopics(
+            CreateTopicsRequest request, IntPredicate quota, RequesterScope scope) {
+        return call(now -> topics.create(now, request, quota, scope));
     }
 
     public CompletionStage<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {
@@ -216,13 +217,13 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<CreatePartitionsResponse> createPartitions(CreatePartitionsRequest request) {
-        return createPartitions(request, count -> true);
+        return createPartitions(request, count -> true, RequesterScope.EVERYTHING);
     }
 
     /** Changes a topic only if the quota accepts the number of partitions that the change concerns. */
     public CompletionStage<CreatePartitionsResponse> createPartitions(
-            CreatePartitionsRequest request, IntPredicate quota) {
-        return call(now -> partitions.create(now, request, quota));
+            CreatePartitionsRequest request, IntPredicate quota, RequesterScope scope) {
+        return call(now -> partitions.create(now, request, quota, scope));
     }
 
     public CompletionStage<ElectLeadersResponse> electLeaders(ElectLeadersRequest request) {
@@ -253,12 +254,17 @@ public final class Controller implements AutoCloseable {
 
     public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(
             IncrementalAlterConfigsRequest request) {
-        return call(now -> configs.alter(now, request));
+        return incrementalAlterConfigs(request, RequesterScope.EVERYTHING);
+    }
+
+    public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(
+            IncrementalAlterConfigsRequest request, RequesterScope scope) {
+        return call(now -> configs.alter(now, request, scope));
     }
 
     /** Handles the legacy request, which replaces all configs of a resource. */
-    public CompletionStage<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request) {
-        return call(now -> configs.replace(now, request));
+    public CompletionStage<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request, RequesterScope scope) {
+        return call(now -> configs.replace(now, request, scope));
     }
 
     public CompletionStage<BrokerRegistrationResponse> registerBroker(BrokerRegistrationRequest request) {
@@ -309,6 +315,15 @@ public final class Controller implements AutoCloseable {
                         : CompletableFuture.completedFuture(response));
     }
 
+    /** Like {@link #alterMirror(AlterMirrorRequest, long)}, and logs who has made the change. */
+    public CompletionStage<AlterMirrorResponse> alterMirror(
+            AlterMirrorRequest request, long wallClockMs, String requester) {
+        return alterMirror(request, wallClockMs).thenApply(response -> {
+            MirrorAudit.line(requester, request, response).ifPresent(LOG::info);
+            return response;
+        });
+    }
+
     /** Stops the copy of a topic for one of its leaders, at a time in ms since 1970. */
     public CompletionStage<StopMirrorResponse> stopMirror(StopMirrorRequest request, long wallClockMs) {
         return call(now -> mirrors().stop(now, request, wallClockMs));
@@ -328,7 +343,7 @@ public final class Controller implements AutoCloseable {
      * @param requester the principal of the client: {@code User:alice}
      */
     public SecurityChanges securityChangesBy(String requester) {
-        return new SecurityChanges(this, ids, requester);
+        return new SecurityChanges(this, ids, requester, config.rules().heap());
     }
 
     /** Gives a new cluster these users with its first metadata. Call this before {@link #leaderStarted}. Thread-safe. */

@@ -37,6 +37,12 @@ final class ControllersDecider {
         if (known.isPresent() && known.get().equals(record)) {
             return Decision.nothing(response);
         }
+        var full = RegistrationRoom.refusal(image, known.orElse(null), record);
+        if (full != null) {
+            return Decision.refused(
+                    response.errorCode(full.error().code()).errorMessage(full.message()),
+                    "Controller " + record.controllerId() + " was refused: " + full.message());
+        }
         var note = known.isEmpty() || known.get().incarnationId().equals(record.incarnationId())
                 ? "Controller " + record.controllerId() + " is registered"
                 : "Controller " + record.controllerId() + " has lost its metadata: its directory is "

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import io.barnabas.metadata.image.Acl;
+import io.barnabas.metadata.image.HeapWeight;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -20,7 +21,7 @@ final class CreateAclsDecider {
     private CreateAclsDecider() {}
 
     static Decision<CreateAclsResponse> create(
-            MetadataImage image, CreateAclsRequest request, String requester, Supplier<Uuid> ids) {
+            MetadataImage image, CreateAclsRequest request, String requester, Supplier<Uuid> ids, SettingsRoom room) {
         var acls = request.creations().stream().map(CreateAclsDecider::acl).toList();
         if (acls.stream().anyMatch(CreateAclsDecider::isFilter)) {
             // Kafka fails the whole request in this way. Its clients never send such an ACL.
@@ -40,6 +41,10 @@ final class CreateAclsDecider {
         }
         if (!added.isEmpty() && image.acls().size() + added.size() > SecurityLimits.MAX_ACLS) {
             return refuseAll(acls, SecurityLimits.full(SecurityLimits.MAX_ACLS, "ACLs"));
+        }
+        var full = room.addOfCluster(added.stream().mapToLong(HeapWeight::of).sum());
+        if (full != null) {
+            return refuseAll(acls, full);
         }
         var note = new ChangeNote(requester);
         added.forEach(acl -> note.add("added the ACL " + AclCodes.describe(acl)));

@@ -38,7 +38,11 @@ final class EffectiveConfigs {
 
     /** Starts to count what a request adds to the heaps of the nodes. */
     HeapRoom heapRoom(MetadataImage image) {
-        return new HeapRoom(image, rules.heap());
+        return heapRoom(image, RequesterScope.EVERYTHING);
+    }
+
+    HeapRoom heapRoom(MetadataImage image, RequesterScope scope) {
+        return new HeapRoom(image, rules.heap(), scope);
     }
 
     boolean allowsUncleanElection(MetadataImage image, TopicImage topic) {

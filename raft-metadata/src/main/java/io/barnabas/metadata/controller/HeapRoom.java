@@ -17,34 +17,62 @@ final class HeapRoom {
     private final MetadataImage image;
     private final PartitionHeap ofController;
     private final Map<Integer, Integer> added = new HashMap<>();
+    private final SettingsRoom settings;
+    /** Null if the requester has the right to all topics. */
+    private final UserPartitions ofUser;
+
     private long topics;
     private long partitions;
 
     HeapRoom(MetadataImage image, PartitionHeap ofController) {
+        this(image, ofController, RequesterScope.EVERYTHING);
+    }
+
+    HeapRoom(MetadataImage image, PartitionHeap ofController, RequesterScope scope) {
         this.image = image;
         this.ofController = ofController;
         topics = image.topics().size();
         partitions = image.topics().partitionCount();
+        settings = new SettingsRoom(image, ofController, scope);
+        ofUser = scope.topics() == null ? null : new UserPartitions(image, ofController, scope.topics());
+    }
+
+    /** The room for the configs of new topics. */
+    SettingsRoom settings() {
+        return settings;
     }
 
     /** Counts new partitions of a topic, which may be new too. Returns null if they fit; otherwise nothing is counted. */
     Refusal addPartitions(String topic, List<PartitionRecord> records) {
-        long nextTopics = topics + (image.topics().byName(topic) == null ? 1 : 0);
+        int newTopics = image.topics().byName(topic) == null ? 1 : 0;
+        long nextTopics = topics + newTopics;
         long nextPartitions = partitions + records.size();
         var gains = new TreeMap<Integer, Integer>();
         records.forEach(record -> record.replicas().forEach(broker -> gains.merge(broker, 1, Integer::sum)));
         // Brokers without a new replica still get the metadata.
         image.cluster().brokers().forEach(broker -> gains.putIfAbsent(broker.id(), 0));
-        if (ofController.maxReplicasIfNecessary(nextTopics, nextPartitions) < 0) {
+        long displaced = ofController.replicasDisplacedBy(settings.bytes());
+        if (ofController.maxReplicasIfNecessary(nextTopics, nextPartitions) < displaced) {
             return new Refusal(
                     ErrorCode.POLICY_VIOLATION,
                     "The cluster would have " + nextPartitions + " partitions, which do not fit into the heap of "
                             + ofController.mib() + " MiB of the active controller. Restart the controllers with"
-                            + " KAFKA_HEAP_OPTS=" + PartitionHeap.optionFor(0, nextTopics, nextPartitions)
+                            + " KAFKA_HEAP_OPTS=" + PartitionHeap.optionFor(displaced, nextTopics, nextPartitions)
                             + " or more, or delete topics.");
         }
         // Without the internal topics, groups and transactions would not work at all.
-        return add(gains, nextTopics, nextPartitions, TopicNames.isInternal(topic));
+        boolean isNecessary = TopicNames.isInternal(topic);
+        if (isNecessary || ofUser == null) {
+            return add(gains, nextTopics, nextPartitions, isNecessary);
+        }
+        var refusal = ofUser.refusal(newTopics, records.size(), gains);
+        if (refusal == null) {
+            refusal = add(gains, nextTopics, nextPartitions, false);
+        }
+        if (refusal == null) {
+            ofUser.add(newTopics, records.size(), gains);
+        }
+        return refusal;
     }
 
     /** Counts a further replica on each of these brokers. Returns null if they fit; otherwise nothing is counted. */
@@ -65,13 +93,15 @@ final class HeapRoom {
             long most = isNecessary || gain.getValue() == 0
                     ? heap.maxReplicasIfNecessary(nextTopics, nextPartitions)
                     : heap.maxReplicas(nextTopics, nextPartitions);
+            long displaced = heap.replicasDisplacedBy(settings.bytes());
+            most -= displaced;
             if (replicas > most) {
                 return new Refusal(
                         ErrorCode.POLICY_VIOLATION,
                         "Broker " + id + " would have " + replicas + " replicas, but its heap of " + heap.mib()
                                 + " MiB has room for " + Math.max(0, most) + " in a cluster with " + nextPartitions
                                 + " partitions. Restart it with KAFKA_HEAP_OPTS="
-                                + PartitionHeap.optionFor(replicas, nextTopics, nextPartitions)
+                                + PartitionHeap.optionFor(replicas + displaced, nextTopics, nextPartitions)
                                 + " or more, move replicas to other brokers, or delete topics.");
             }
         }

@@ -1,6 +1,7 @@
 package io.barnabas.metadata.controller;
 
 import io.barnabas.metadata.image.BrokerImage;
+import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 
 /**
@@ -21,6 +22,13 @@ public record PartitionHeap(long heapBytes) {
     private static final long TOPIC_BYTES = 1_024;
     /** What a node needs without any partition. */
     private static final long BASE_BYTES = 16 << 20;
+
+    /** The settings have this much even if the partitions take all their room. */
+    private static final int SETTINGS_PERCENT = 8;
+    // With its partitions, its configs of topics and of groups, and its tokens, one user stays within the 24 % that the
+    // other pools of a broker leave to the metadata.
+    private static final int PARTITIONS_OF_USER_PERCENT = 18;
+    private static final int SETTINGS_OF_USER_PERCENT = 2;
 
     public static PartitionHeap ofThisProcess() {
         return new PartitionHeap(Runtime.getRuntime().maxMemory());
@@ -53,6 +61,41 @@ public record PartitionHeap(long heapBytes) {
     /** Like {@link #maxReplicas}, but leaves less for everything else. */
     long maxReplicasIfNecessary(long topics, long partitions) {
         return replicasWithin((heapBytes - BASE_BYTES) / 6 * 5, topics, partitions);
+    }
+
+    /** Like {@link #maxReplicas}, for the topics of a user whose rights are confined to them. */
+    long maxReplicasOfUser(long topics, long partitions) {
+        return replicasWithin(percent(PARTITIONS_OF_USER_PERCENT), topics, partitions);
+    }
+
+    /** How many replicas fewer fit, because the settings take more than their own room. */
+    long replicasDisplacedBy(long settingsBytes) {
+        return Math.max(0, settingsBytes - percent(SETTINGS_PERCENT)) / REPLICA_BYTES;
+    }
+
+    /** The settings may also use what the partitions leave, up to a third of the heap. */
+    long maxSettingsBytes(long replicas, long topics, long partitions) {
+        long unused = Math.max(0, maxReplicas(topics, partitions) - replicas) * REPLICA_BYTES;
+        return Math.min(percent(33), percent(SETTINGS_PERCENT) + unused);
+    }
+
+    /** For each of these: the configs of a user's topics, those of its groups, and its tokens. */
+    long maxSettingsBytesOfUser() {
+        return percent(SETTINGS_OF_USER_PERCENT);
+    }
+
+    /** A part of the heap beyond what a node needs anyway. */
+    long percent(int percent) {
+        return Math.max(BASE_BYTES, heapBytes - BASE_BYTES) / 100 * percent;
+    }
+
+    /** What the metadata and the replicas take on a node. */
+    public static long bytesOf(MetadataImage image, int nodeId) {
+        var topics = image.topics();
+        return image.settingsBytes()
+                + topics.replicasOn(nodeId) * REPLICA_BYTES
+                + topics.size() * TOPIC_BYTES
+                + topics.partitionCount() * PARTITION_BYTES;
     }
 
     private static long replicasWithin(long bytes, long topics, long partitions) {

@@ -42,6 +42,11 @@ final class PartitionsDecider {
     /** Adds partitions. The quota is asked last, with the new partitions of each topic that nothing else refuses. */
     Decision<CreatePartitionsResponse> create(
             MetadataImage image, CreatePartitionsRequest request, IntPredicate quota) {
+        return create(image, request, quota, RequesterScope.EVERYTHING);
+    }
+
+    Decision<CreatePartitionsResponse> create(
+            MetadataImage image, CreatePartitionsRequest request, IntPredicate quota, RequesterScope scope) {
         var response = new CreatePartitionsResponse();
         var topics = new LinkedHashMap<String, CreatePartitionsTopic>();
         var twice = new LinkedHashSet<String>();
@@ -65,7 +70,7 @@ final class PartitionsDecider {
             response.results().add(result(name, Refusal.invalidRequest("Duplicate topic name.")));
         }
         var records = new ArrayList<ApiMessage>();
-        var room = configs.heapRoom(image);
+        var room = configs.heapRoom(image, scope);
         for (var topic : topics.values()) {
             var added = new ArrayList<PartitionRecord>();
             var refusal = add(image, topic, added);

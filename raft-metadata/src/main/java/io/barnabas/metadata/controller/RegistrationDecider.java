@@ -145,6 +145,9 @@ final class RegistrationDecider {
             return invalid("No listeners found.");
         }
         refusal = featuresRefusal(image.features(), request);
+        if (refusal == null) {
+            refusal = RegistrationRoom.refusal(image, existing == null ? null : existing.toRecord(), record(request));
+        }
         return refusal != null ? refusal : MirrorSupport.refusalOfBroker(image, request);
     }
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
+import io.barnabas.metadata.image.HeapWeight;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
@@ -38,7 +39,8 @@ final class ScramDecider {
             MetadataImage image,
             AlterUserScramCredentialsRequest request,
             String requester,
-            Function<ScramCredentialUpsertion, UserScramCredentialRecord> keys) {
+            Function<ScramCredentialUpsertion, UserScramCredentialRecord> keys,
+            SettingsRoom room) {
         var decider = new ScramDecider(image);
         decider.check(request);
         var records = new ArrayList<ApiMessage>();
@@ -52,8 +54,16 @@ final class ScramDecider {
             }
         }
         for (var upsertion : request.upsertions()) {
-            if (decider.accepts(upsertion.name())) {
-                records.add(keys.apply(upsertion));
+            if (!decider.accepts(upsertion.name())) {
+                continue;
+            }
+            var record = keys.apply(upsertion);
+            var old = image.scram().credential(upsertion.name(), upsertion.mechanism());
+            var full = room.addOfCluster(HeapWeight.of(record) - (old == null ? 0 : HeapWeight.of(old)));
+            if (full != null) {
+                decider.outcomes.put(upsertion.name(), full);
+            } else {
+                records.add(record);
                 note.add("set " + credential(upsertion.name(), upsertion.mechanism()));
             }
         }

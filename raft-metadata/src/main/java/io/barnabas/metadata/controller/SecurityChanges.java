@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterClientQuotasRequest;
 import io.barnabas.protocol.message.AlterClientQuotasResponse;
@@ -31,15 +32,21 @@ public final class SecurityChanges {
     private final Controller controller;
     private final Supplier<Uuid> ids;
     private final String requester;
+    private final PartitionHeap heap;
 
-    SecurityChanges(Controller controller, Supplier<Uuid> ids, String requester) {
+    SecurityChanges(Controller controller, Supplier<Uuid> ids, String requester, PartitionHeap heap) {
         this.controller = controller;
         this.ids = ids;
         this.requester = requester;
+        this.heap = heap;
+    }
+
+    private SettingsRoom room(MetadataImage image) {
+        return new SettingsRoom(image, heap, RequesterScope.EVERYTHING);
     }
 
     public CompletionStage<CreateAclsResponse> createAcls(CreateAclsRequest request) {
-        return controller.call(now -> CreateAclsDecider.create(now, request, requester, ids));
+        return controller.call(now -> CreateAclsDecider.create(now, request, requester, ids, room(now)));
     }
 
     public CompletionStage<DeleteAclsResponse> deleteAcls(DeleteAclsRequest request) {
@@ -54,7 +61,7 @@ public final class SecurityChanges {
     public CompletionStage<AlterUserScramCredentialsResponse> alterUsers(
             AlterUserScramCredentialsRequest request,
             Function<ScramCredentialUpsertion, UserScramCredentialRecord> keys) {
-        return controller.call(now -> ScramDecider.alter(now, request, requester, keys));
+        return controller.call(now -> ScramDecider.alter(now, request, requester, keys, room(now)));
     }
 
     /**
@@ -65,7 +72,7 @@ public final class SecurityChanges {
      */
     public CompletionStage<AlterClientQuotasResponse> alterQuotas(
             AlterClientQuotasRequest request, Set<String> knownHosts) {
-        return controller.call(now -> ClientQuotasDecider.alter(now, request, requester, knownHosts));
+        return controller.call(now -> ClientQuotasDecider.alter(now, request, requester, knownHosts, room(now)));
     }
 
     /**
@@ -75,7 +82,8 @@ public final class SecurityChanges {
      */
     public CompletionStage<CreateDelegationTokenResponse> createToken(
             CreateDelegationTokenRequest request, String owner, TokenRules rules) {
-        return controller.call(now -> new TokensDecider(now, rules, requester).create(request, owner, ids.get()));
+        return controller.call(
+                now -> new TokensDecider(now, rules, requester).create(request, owner, ids.get(), room(now)));
     }
 
     /** Extends the life of a token. The rules are null if tokens are turned off. */
@@ -84,9 +92,13 @@ public final class SecurityChanges {
         return controller.call(now -> new TokensDecider(now, rules, requester).renew(request));
     }
 
-    /** Removes a token or sets its expiry. The rules are null if tokens are turned off. */
+    /**
+     * Removes a token or sets its expiry. The rules are null if tokens are turned off.
+     *
+     * @param isAdministrator whether the client may also remove the tokens of others
+     */
     public CompletionStage<ExpireDelegationTokenResponse> expireToken(
-            ExpireDelegationTokenRequest request, TokenRules rules) {
-        return controller.call(now -> new TokensDecider(now, rules, requester).expire(request));
+            ExpireDelegationTokenRequest request, TokenRules rules, boolean isAdministrator) {
+        return controller.call(now -> new TokensDecider(now, rules, requester).expire(request, isAdministrator));
     }
 }

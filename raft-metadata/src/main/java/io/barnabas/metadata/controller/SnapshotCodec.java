@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 
+import io.barnabas.metadata.image.HeapWeight;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
@@ -16,6 +17,7 @@ import io.barnabas.protocol.wire.MalformedMessageException;
  */
 public final class SnapshotCodec {
     private static final int RECORDS_PER_PIECE = 1_000;
+    private static final long HEAP_BYTES_PER_PIECE = 1 << 20;
 
     private SnapshotCodec() {}
 
@@ -47,8 +49,11 @@ public final class SnapshotCodec {
 
     private static ArrayList<ApiMessage> take(Iterator<ApiMessage> records) {
         var taken = new ArrayList<ApiMessage>();
-        while (taken.size() < RECORDS_PER_PIECE && records.hasNext()) {
-            taken.add(records.next());
+        long bytes = 0;
+        while (taken.size() < RECORDS_PER_PIECE && bytes < HEAP_BYTES_PER_PIECE && records.hasNext()) {
+            var record = records.next();
+            taken.add(record);
+            bytes += HeapWeight.of(record);
         }
         return taken;
     }

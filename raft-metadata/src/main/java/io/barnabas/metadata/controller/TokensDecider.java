@@ -40,7 +40,8 @@ final class TokensDecider {
     }
 
     /** The response lacks the principals, whose form depends on the version of the request. */
-    Decision<CreateDelegationTokenResponse> create(CreateDelegationTokenRequest request, String owner, Uuid id) {
+    Decision<CreateDelegationTokenResponse> create(
+            CreateDelegationTokenRequest request, String owner, Uuid id, SettingsRoom room) {
         var response = new CreateDelegationTokenResponse();
         if (availability() != ErrorCode.NONE) {
             return Decision.nothing(response.errorCode(availability().code()));
@@ -57,7 +58,7 @@ final class TokensDecider {
                 .issueTimestamp(nowMs)
                 .maxTimestamp(maxMs)
                 .expirationTimestamp(Math.min(maxMs, after(nowMs, rules.renewalMs())));
-        var excess = excess(token);
+        var excess = excess(token, room);
         if (excess != null) {
             return Decision.refused(
                     response.errorCode(ErrorCode.POLICY_VIOLATION.code()),
@@ -75,7 +76,7 @@ final class TokensDecider {
         return new Decision<>(records, response, note("created", token));
     }
 
-    private String excess(DelegationTokenRecord token) {
+    private String excess(DelegationTokenRecord token, SettingsRoom room) {
         var tokens = image.tokens().all();
         if (token.renewers().size() > SecurityLimits.MAX_RENEWERS) {
             return "a token may have at most " + SecurityLimits.MAX_RENEWERS + " renewers";
@@ -86,9 +87,11 @@ final class TokensDecider {
         }
         int limit = SecurityLimits.MAX_TOKENS_OF_REQUESTER;
         var ofRequester = tokens.stream().filter(other -> other.requester().equals(requester));
-        return tokens.size() >= limit && ofRequester.count() >= limit
-                ? "a user may have requested at most " + limit + " of the cluster's tokens"
-                : null;
+        if (tokens.size() >= limit && ofRequester.count() >= limit) {
+            return "a user may have requested at most " + limit + " of the cluster's tokens";
+        }
+        var full = room.addToken(token);
+        return full == null ? null : full.message();
     }
 
     Decision<RenewDelegationTokenResponse> renew(RenewDelegationTokenRequest request) {
@@ -107,14 +110,16 @@ final class TokensDecider {
                 List.of(renewed), response.expiryTimestampMs(renewed.expirationTimestamp()), note("renewed", token));
     }
 
-    Decision<ExpireDelegationTokenResponse> expire(ExpireDelegationTokenRequest request) {
+    /** @param isAdministrator whether the requester may also remove the tokens of others */
+    Decision<ExpireDelegationTokenResponse> expire(ExpireDelegationTokenRequest request, boolean isAdministrator) {
         var response = new ExpireDelegationTokenResponse();
         if (availability() != ErrorCode.NONE) {
             return Decision.nothing(response.errorCode(availability().code()));
         }
         long nowMs = rules.nowMs();
         var token = rules.find(image.tokens(), request.hmac());
-        if (access(token) != ErrorCode.NONE) {
+        boolean isRevoked = token != null && isAdministrator && request.expiryTimePeriodMs() < 0;
+        if (!isRevoked && access(token) != ErrorCode.NONE) {
             return Decision.nothing(response.errorCode(access(token).code()));
         } else if (request.expiryTimePeriodMs() < 0) {
             return new Decision<>(List.of(removal(token)), response.expiryTimestampMs(nowMs), note("removed", token));

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
+import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirrorRecords;
 import io.barnabas.protocol.ErrorCode;
@@ -61,6 +62,11 @@ final class TopicsDecider {
      * @param quota is asked last, with the partitions of each topic that nothing else refuses
      */
     Decision<CreateTopicsResponse> create(MetadataImage image, CreateTopicsRequest request, IntPredicate quota) {
+        return create(image, request, quota, RequesterScope.EVERYTHING);
+    }
+
+    Decision<CreateTopicsResponse> create(
+            MetadataImage image, CreateTopicsRequest request, IntPredicate quota, RequesterScope scope) {
         var response = new CreateTopicsResponse();
         var topics = new LinkedHashMap<String, CreatableTopic>();
         var twice = new LinkedHashSet<String>();
@@ -86,9 +92,12 @@ final class TopicsDecider {
         }
         var records = new ArrayList<ApiMessage>();
         var note = new StringBuilder();
-        var room = configs.heapRoom(image);
+        var described = new HashMap<CreatableTopicConfigs, CreatableTopicConfigs>();
+        var room = configs.heapRoom(image, scope);
         for (var topic : topics.values()) {
             var creation = create(image, topic, ids, room, quota);
+            // Each result has dozens of configs, and most are the same for all topics.
+            creation.result.configs().replaceAll(config -> described.computeIfAbsent(config, first -> first));
             response.topics().add(creation.result);
             records.addAll(creation.records);
             note.append(note.isEmpty() ? "" : ", ").append(topic.name());
@@ -166,6 +175,9 @@ final class TopicsDecider {
         refusal = topic.assignments().isEmpty()
                 ? place(image, topic, id, partitions)
                 : assign(image, topic, id, partitions);
+        if (refusal == null) {
+            refusal = room.settings().addConfigs(ResourceType.TOPIC, topic.name(), configChange.records());
+        }
         if (refusal == null) {
             refusal = room.addPartitions(topic.name(), partitions);
         }

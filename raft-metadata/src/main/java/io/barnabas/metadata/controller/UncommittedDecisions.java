@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.metadata.image.HeapWeight;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.metadata.NoOpRecord;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -13,6 +14,9 @@ import io.barnabas.protocol.wire.ApiMessage;
  * committed, the next batches, and the calls that wait for them. Only the controller's thread uses it.
  */
 final class UncommittedDecisions {
+    /** A batch is in the heap several times while it is written and sent. */
+    private static final long FULL_BATCH_BYTES = 2 << 20;
+
     private final ReplicaIndex replicas;
 
     /** The committed metadata with all later decisions; null while no decision is allowed. */
@@ -34,6 +38,7 @@ final class UncommittedDecisions {
     static final class Batch {
         private final List<ApiMessage> records = new ArrayList<>();
         private final List<Waiter> waiters = new ArrayList<>();
+        private long heapBytes;
 
         List<ApiMessage> records() {
             return records;
@@ -61,7 +66,9 @@ final class UncommittedDecisions {
 
     /** Whether the next batch is full. Further calls then wait until it has been proposed. */
     boolean isFull() {
-        return !full.isEmpty() || collecting.records.size() >= Decision.MAX_RECORDS;
+        return !full.isEmpty()
+                || collecting.records.size() >= Decision.MAX_RECORDS
+                || collecting.heapBytes >= FULL_BATCH_BYTES;
     }
 
     void add(Decision<?> decision) {
@@ -80,6 +87,9 @@ final class UncommittedDecisions {
             }
         }
         collecting.records.addAll(records);
+        for (var record : records) {
+            collecting.heapBytes += HeapWeight.of(record);
+        }
     }
 
     private void endBatch() {

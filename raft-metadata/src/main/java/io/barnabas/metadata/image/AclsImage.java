@@ -12,15 +12,23 @@ import org.pcollections.TreePMap;
 
 /** All ACLs. Immutable. */
 public final class AclsImage {
-    static final AclsImage EMPTY = new AclsImage(TreePMap.empty(), HashTreePMap.empty());
+    static final AclsImage EMPTY = new AclsImage(TreePMap.empty(), HashTreePMap.empty(), 0);
 
     private final TreePMap<Uuid, Acl> byId;
     /** How many ids each ACL has. Controllers give it only one. */
     private final HashPMap<Acl, Integer> copies;
 
-    private AclsImage(TreePMap<Uuid, Acl> byId, HashPMap<Acl, Integer> copies) {
+    private final long heapBytes;
+
+    private AclsImage(TreePMap<Uuid, Acl> byId, HashPMap<Acl, Integer> copies, long heapBytes) {
         this.byId = byId;
         this.copies = copies;
+        this.heapBytes = heapBytes;
+    }
+
+    /** The {@link HeapWeight} of all ACLs. */
+    public long heapBytes() {
+        return heapBytes;
     }
 
     /** The ACLs, ordered by id. An ACL remains the same object until it is removed. Unmodifiable. */
@@ -48,7 +56,9 @@ public final class AclsImage {
         var rest = without(record.id());
         var acl = Acl.of(record);
         return new AclsImage(
-                rest.byId.plus(record.id(), acl), rest.copies.plus(acl, rest.copies.getOrDefault(acl, 0) + 1));
+                rest.byId.plus(record.id(), acl),
+                rest.copies.plus(acl, rest.copies.getOrDefault(acl, 0) + 1),
+                rest.heapBytes + HeapWeight.of(acl));
     }
 
     AclsImage without(Uuid id) {
@@ -57,7 +67,8 @@ public final class AclsImage {
             return this;
         }
         int left = copies.get(acl) - 1;
-        return new AclsImage(byId.minus(id), left == 0 ? copies.minus(acl) : copies.plus(acl, left));
+        return new AclsImage(
+                byId.minus(id), left == 0 ? copies.minus(acl) : copies.plus(acl, left), heapBytes - HeapWeight.of(acl));
     }
 
     Stream<AccessControlEntryRecord> records() {

@@ -67,7 +67,7 @@ public record BrokerImage(
                 copy(record.cordonedLogDirs()));
     }
 
-    RegisterBrokerRecord toRecord() {
+    public RegisterBrokerRecord toRecord() {
         var record = new RegisterBrokerRecord()
                 .brokerId(id)
                 .brokerEpoch(epoch)

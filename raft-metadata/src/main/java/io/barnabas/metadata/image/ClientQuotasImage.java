@@ -16,12 +16,19 @@ public final class ClientQuotasImage {
     public static final String CONTROLLER_MUTATION_RATE = "controller_mutation_rate";
     public static final String CONNECTION_CREATION_RATE = "connection_creation_rate";
 
-    static final ClientQuotasImage EMPTY = new ClientQuotasImage(HashTreePMap.empty());
+    static final ClientQuotasImage EMPTY = new ClientQuotasImage(HashTreePMap.empty(), 0);
 
     private final HashPMap<QuotaEntity, Map<String, Double>> quotas;
+    private final long heapBytes;
 
-    private ClientQuotasImage(HashPMap<QuotaEntity, Map<String, Double>> quotas) {
+    private ClientQuotasImage(HashPMap<QuotaEntity, Map<String, Double>> quotas, long heapBytes) {
         this.quotas = quotas;
+        this.heapBytes = heapBytes;
+    }
+
+    /** The {@link HeapWeight} of all quotas. */
+    public long heapBytes() {
+        return heapBytes;
     }
 
     /** The entities that have a quota, with their quotas by key. Unmodifiable. */
@@ -45,7 +52,9 @@ public final class ClientQuotasImage {
         }
         var values = TreePMap.<String, Double>empty().plusAll(of(entity));
         values = record.remove() ? values.minus(record.key()) : values.plus(record.key(), record.value());
-        return new ClientQuotasImage(values.isEmpty() ? quotas.minus(entity) : quotas.plus(entity, values));
+        long growth = (values.size() - of(entity).size()) * HeapWeight.ofQuota(entity, record.key());
+        return new ClientQuotasImage(
+                values.isEmpty() ? quotas.minus(entity) : quotas.plus(entity, values), heapBytes + growth);
     }
 
     Stream<ClientQuotaRecord> records() {

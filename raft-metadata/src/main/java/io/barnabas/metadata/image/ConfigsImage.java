@@ -4,16 +4,15 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.barnabas.protocol.metadata.ConfigRecord;
-import org.pcollections.HashPMap;
-import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
 /** All configs that were set at run time, by resource. Immutable. */
 public final class ConfigsImage {
-    static final ConfigsImage EMPTY = new ConfigsImage(HashTreePMap.empty());
+    static final ConfigsImage EMPTY = new ConfigsImage(TreePMap.empty(), 0);
 
     /** The types of resources that can have configs, with their ids in the protocol. */
     public enum ResourceType {
@@ -47,10 +46,15 @@ public final class ConfigsImage {
     }
 
     /**
-     * The key of a map. Its methods are written by hand, because the JVM links the generated methods of a record at
-     * their first use, which would delay each start.
+     * The key of a map, which is sorted because clients can choose names with the same hash code. Its methods are written by
+     * hand, because the JVM links the generated methods of a record at their first use, which would delay each start.
      */
-    private record Resource(ResourceType type, String name) {
+    private record Resource(ResourceType type, String name) implements Comparable<Resource> {
+        @Override
+        public int compareTo(Resource other) {
+            return type == other.type ? name.compareTo(other.name) : type.compareTo(other.type);
+        }
+
         @Override
         public boolean equals(Object other) {
             return other instanceof Resource resource && type == resource.type && name.equals(resource.name);
@@ -62,10 +66,37 @@ public final class ConfigsImage {
         }
     }
 
-    private final HashPMap<Resource, TreePMap<String, String>> configs;
+    private final TreePMap<Resource, TreePMap<String, String>> configs;
+    private final long heapBytes;
 
-    private ConfigsImage(HashPMap<Resource, TreePMap<String, String>> configs) {
+    private ConfigsImage(TreePMap<Resource, TreePMap<String, String>> configs, long heapBytes) {
         this.configs = configs;
+        this.heapBytes = heapBytes;
+    }
+
+    /** The {@link HeapWeight} of all configs. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** The {@link HeapWeight} of the configs of some resources. Searches all resources. */
+    public long heapBytes(ResourceType type, Predicate<String> names) {
+        long bytes = 0;
+        for (var entry : configs.entrySet()) {
+            var resource = entry.getKey();
+            if (resource.type() == type && names.test(resource.name())) {
+                bytes += weight(resource.name(), entry.getValue());
+            }
+        }
+        return bytes;
+    }
+
+    private static long weight(String resource, Map<String, String> values) {
+        long bytes = 0;
+        for (var config : values.entrySet()) {
+            bytes += HeapWeight.ofConfig(resource, config.getKey(), config.getValue());
+        }
+        return bytes;
     }
 
     /** The configs of a resource, by name; empty if none are set. Unmodifiable. */
@@ -96,13 +127,19 @@ public final class ConfigsImage {
         }
         var resource = new Resource(type, record.resourceName());
         var values = configs.getOrDefault(resource, TreePMap.empty());
+        var old = values.get(record.name());
+        long nextBytes = heapBytes
+                - (old == null ? 0 : HeapWeight.ofConfig(resource.name(), record.name(), old))
+                + (record.value() == null ? 0 : HeapWeight.of(record));
         values = record.value() == null ? values.minus(record.name()) : values.plus(record.name(), record.value());
-        return new ConfigsImage(values.isEmpty() ? configs.minus(resource) : configs.plus(resource, values));
+        return new ConfigsImage(values.isEmpty() ? configs.minus(resource) : configs.plus(resource, values), nextBytes);
     }
 
     ConfigsImage without(ResourceType type, String name) {
-        var next = configs.minus(new Resource(type, name));
-        return next == configs ? this : new ConfigsImage(next);
+        var values = of(type, name);
+        return values.isEmpty()
+                ? this
+                : new ConfigsImage(configs.minus(new Resource(type, name)), heapBytes - weight(name, values));
     }
 
     Stream<ConfigRecord> records() {

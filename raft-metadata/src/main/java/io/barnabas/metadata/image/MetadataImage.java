@@ -118,6 +118,15 @@ public final class MetadataImage {
         return security.tokens();
     }
 
+    /** The {@link HeapWeight} of the settings: configs, ACLs, users, quotas and delegation tokens. */
+    public long settingsBytes() {
+        return configs.heapBytes()
+                + acls().heapBytes()
+                + scram().heapBytes()
+                + clientQuotas().heapBytes()
+                + tokens().heapBytes();
+    }
+
     public History history() {
         return new History(configs, index);
     }

@@ -9,12 +9,19 @@ import org.pcollections.TreePMap;
 
 /** The SCRAM credentials of all users. Immutable: callers must not change the records that they get. */
 public final class ScramImage {
-    static final ScramImage EMPTY = new ScramImage(TreePMap.empty());
+    static final ScramImage EMPTY = new ScramImage(TreePMap.empty(), 0);
 
     private final TreePMap<String, TreePMap<Byte, UserScramCredentialRecord>> users;
+    private final long heapBytes;
 
-    private ScramImage(TreePMap<String, TreePMap<Byte, UserScramCredentialRecord>> users) {
+    private ScramImage(TreePMap<String, TreePMap<Byte, UserScramCredentialRecord>> users, long heapBytes) {
         this.users = users;
+        this.heapBytes = heapBytes;
+    }
+
+    /** The {@link HeapWeight} of all credentials. */
+    public long heapBytes() {
+        return heapBytes;
     }
 
     /**
@@ -46,7 +53,9 @@ public final class ScramImage {
 
     ScramImage with(UserScramCredentialRecord record) {
         var credentials = byMechanism(record.name()).plus(record.mechanism(), record);
-        return new ScramImage(users.plus(record.name(), credentials));
+        var old = credential(record.name(), record.mechanism());
+        long growth = HeapWeight.of(record) - (old == null ? 0 : HeapWeight.of(old));
+        return new ScramImage(users.plus(record.name(), credentials), heapBytes + growth);
     }
 
     ScramImage without(String user, byte mechanism) {
@@ -54,7 +63,9 @@ public final class ScramImage {
             return this;
         }
         var left = byMechanism(user).minus(mechanism);
-        return new ScramImage(left.isEmpty() ? users.minus(user) : users.plus(user, left));
+        return new ScramImage(
+                left.isEmpty() ? users.minus(user) : users.plus(user, left),
+                heapBytes - HeapWeight.of(credential(user, mechanism)));
     }
 
     Stream<UserScramCredentialRecord> records() {

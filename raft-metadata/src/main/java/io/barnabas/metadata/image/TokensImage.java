@@ -10,12 +10,19 @@ import org.pcollections.TreePMap;
  * derived from the token's id. Immutable: callers must not change the records that they get.
  */
 public final class TokensImage {
-    static final TokensImage EMPTY = new TokensImage(TreePMap.empty());
+    static final TokensImage EMPTY = new TokensImage(TreePMap.empty(), 0);
 
     private final TreePMap<String, DelegationTokenRecord> tokens;
+    private final long heapBytes;
 
-    private TokensImage(TreePMap<String, DelegationTokenRecord> tokens) {
+    private TokensImage(TreePMap<String, DelegationTokenRecord> tokens, long heapBytes) {
         this.tokens = tokens;
+        this.heapBytes = heapBytes;
+    }
+
+    /** The {@link HeapWeight} of all tokens. */
+    public long heapBytes() {
+        return heapBytes;
     }
 
     /** The token with this id; null if there is none. Its principals have the form {@code User:alice}. */
@@ -33,11 +40,15 @@ public final class TokensImage {
     }
 
     TokensImage with(DelegationTokenRecord record) {
-        return new TokensImage(tokens.plus(record.tokenId(), record));
+        var old = byId(record.tokenId());
+        long growth = HeapWeight.of(record) - (old == null ? 0 : HeapWeight.of(old));
+        return new TokensImage(tokens.plus(record.tokenId(), record), heapBytes + growth);
     }
 
     TokensImage without(String tokenId) {
-        return tokens.containsKey(tokenId) ? new TokensImage(tokens.minus(tokenId)) : this;
+        return tokens.containsKey(tokenId)
+                ? new TokensImage(tokens.minus(tokenId), heapBytes - HeapWeight.of(byId(tokenId)))
+                : this;
     }
 
     @Override

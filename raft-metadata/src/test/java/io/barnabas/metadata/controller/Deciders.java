@@ -66,6 +66,11 @@ final class Deciders {
         return elections.next(image);
     }
 
+    /** The room on a controller with the default heap. */
+    static SettingsRoom room(MetadataImage image) {
+        return new SettingsRoom(image, new PartitionHeap(990L << 20), RequesterScope.EVERYTHING);
+    }
+
     static Uuid directory(int broker) {
         return new Uuid(broker, 500);
     }

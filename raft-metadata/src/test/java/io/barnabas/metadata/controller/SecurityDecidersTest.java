@@ -26,8 +26,10 @@ import io.barnabas.protocol.message.CreateDelegationTokenRequest;
 import io.barnabas.protocol.message.CreateDelegationTokenResponse;
 import io.barnabas.protocol.message.DeleteAclsRequest;
 import io.barnabas.protocol.message.DeleteAclsResponse;
+import io.barnabas.protocol.message.ExpireDelegationTokenRequest;
 import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import io.barnabas.protocol.metadata.FeatureLevelRecord;
+import io.barnabas.protocol.metadata.RemoveDelegationTokenRecord;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import org.junit.jupiter.api.Test;
 
@@ -95,7 +97,7 @@ class SecurityDecidersTest {
                 .operation((byte) 3)
                 .permissionType((byte) 3));
         return CreateAclsDecider.create(
-                image, new CreateAclsRequest().creations(creations.toList()), ALICE, this::newId);
+                image, new CreateAclsRequest().creations(creations.toList()), ALICE, this::newId, Deciders.room(image));
     }
 
     private static Decision<DeleteAclsResponse> deleteAcls(
@@ -171,7 +173,8 @@ class SecurityDecidersTest {
                 image,
                 new AlterUserScramCredentialsRequest().upsertions(upsertions.toList()),
                 ALICE,
-                upsertion -> new UserScramCredentialRecord().name(upsertion.name()));
+                upsertion -> new UserScramCredentialRecord().name(upsertion.name()),
+                Deciders.room(image));
     }
 
     private static void assertUsersRefused(ErrorCode expected, Decision<AlterUserScramCredentialsResponse> decision) {
@@ -195,7 +198,11 @@ class SecurityDecidersTest {
                         .key("request_percentage")
                         .value(5))));
         return ClientQuotasDecider.alter(
-                LATEST, new AlterClientQuotasRequest().entries(entries.toList()), ALICE, Set.of());
+                LATEST,
+                new AlterClientQuotasRequest().entries(entries.toList()),
+                ALICE,
+                Set.of(),
+                Deciders.room(LATEST));
     }
 
     @Test
@@ -217,7 +224,7 @@ class SecurityDecidersTest {
                 .principalType("User")
                 .principalName("r");
         var request = new CreateDelegationTokenRequest().renewers(Collections.nCopies(renewers, renewer));
-        return new TokensDecider(image, rules, requester).create(request, requester, newId());
+        return new TokensDecider(image, rules, requester).create(request, requester, newId(), Deciders.room(image));
     }
 
     private static void assertTokenRefused(ErrorCode expected, Decision<CreateDelegationTokenResponse> decision) {
@@ -240,13 +247,35 @@ class SecurityDecidersTest {
     }
 
     @Test
+    void anAdministratorRemovesTheTokensOfOthersButDoesNotProlongThem() {
+        var created = createToken(LATEST, ALICE, 0);
+        var tokens = new TokensDecider(LATEST.applyAll(created.records()), rules, "User:admin");
+        var request = new ExpireDelegationTokenRequest().hmac(created.response().hmac());
+        short mismatch = ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH.code();
+
+        assertEquals(
+                mismatch,
+                tokens.expire(request.expiryTimePeriodMs(1_000), true)
+                        .response()
+                        .errorCode());
+        assertEquals(
+                mismatch,
+                tokens.expire(request.expiryTimePeriodMs(-1), false).response().errorCode());
+        assertEquals(
+                List.of(new RemoveDelegationTokenRecord()
+                        .tokenId(created.response().tokenId())),
+                tokens.expire(request, true).records());
+    }
+
+    @Test
     void olderClustersAndThoseWithoutASecretRefuse() {
         assertAclsRefused(ErrorCode.UNSUPPORTED_VERSION, createAcls(atLevel(31), names(1), "10.0.0.0/8"));
         assertUsersRefused(ErrorCode.UNSUPPORTED_VERSION, setUsers(atLevel(10), names(1), 32));
         assertTokenRefused(ErrorCode.UNSUPPORTED_VERSION, createToken(atLevel(13), ALICE, 0));
         assertTokenRefused(
                 ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED,
-                new TokensDecider(LATEST, null, ALICE).create(new CreateDelegationTokenRequest(), ALICE, newId()));
+                new TokensDecider(LATEST, null, ALICE)
+                        .create(new CreateDelegationTokenRequest(), ALICE, newId(), Deciders.room(LATEST)));
     }
 
     @Test

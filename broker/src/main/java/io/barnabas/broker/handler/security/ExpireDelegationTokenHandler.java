@@ -11,7 +11,10 @@ import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ExpireDelegationTokenRequest;
 import io.barnabas.protocol.message.ExpireDelegationTokenResponse;
 
-/** API 40 · ExpireDelegationToken · v1–2. Only the owner and the renewers of a token may send it. */
+/**
+ * API 40 · ExpireDelegationToken · v1–2. The owner and the renewers of a token may send it. Unlike in Kafka, a
+ * user who may alter the cluster can also remove the token, because it outlives the password of its owner.
+ */
 final class ExpireDelegationTokenHandler
         extends ChangeHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse> {
     ExpireDelegationTokenHandler(

@@ -3,6 +3,7 @@ package io.barnabas.broker.handler.security;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.request.RequestContext;
@@ -103,6 +104,6 @@ final class LocalChanges {
 
     CompletionStage<ExpireDelegationTokenResponse> expireToken(
             RequestContext context, ExpireDelegationTokenRequest request) {
-        return by(context).expireToken(request, tokens);
+        return by(context).expireToken(request, tokens, context.allowsOnClusterQuietly(Operation.ALTER));
     }
 }

@@ -1,0 +1,66 @@
+package io.barnabas.broker.handler.controller;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.MutationCall;
+import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
+import io.barnabas.metadata.controller.Controller;
+import io.barnabas.metadata.controller.RequesterScope;
+import io.barnabas.protocol.message.AlterConfigsRequest;
+import io.barnabas.protocol.message.AlterConfigsResponse;
+import io.barnabas.protocol.message.CreatePartitionsRequest;
+import io.barnabas.protocol.message.CreatePartitionsResponse;
+import io.barnabas.protocol.message.CreateTopicsRequest;
+import io.barnabas.protocol.message.CreateTopicsResponse;
+import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
+import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+
+/**
+ * The calls with which clients add to the metadata without a permission on the cluster. Each tells the controller how far the
+ * client's permissions reach, so that one user cannot take the room of all others.
+ */
+public record ScopedCalls(Controller controller) {
+    /** Only an ACL for all names matches this name. */
+    private static final String ANY_NAME = "*";
+
+    public CompletionStage<CreateTopicsResponse> createTopics(RequestContext context, CreateTopicsRequest request) {
+        var scope = new RequesterScope(
+                context.allowsOnClusterQuietly(Operation.CREATE) ? null : topics(context, Operation.CREATE), null);
+        return new MutationCall<CreateTopicsRequest, CreateTopicsResponse>(
+                        (asked, quota) -> controller.createTopics(asked, quota, scope))
+                .ask(context, request);
+    }
+
+    public CompletionStage<CreatePartitionsResponse> createPartitions(
+            RequestContext context, CreatePartitionsRequest request) {
+        var scope = new RequesterScope(topics(context, Operation.ALTER), null);
+        return new MutationCall<CreatePartitionsRequest, CreatePartitionsResponse>(
+                        (asked, quota) -> controller.createPartitions(asked, quota, scope))
+                .ask(context, request);
+    }
+
+    public CompletionStage<AlterConfigsResponse> alterConfigs(RequestContext context, AlterConfigsRequest request) {
+        return controller.alterConfigs(request, ofConfigs(context));
+    }
+
+    public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(
+            RequestContext context, IncrementalAlterConfigsRequest request) {
+        return controller.incrementalAlterConfigs(request, ofConfigs(context));
+    }
+
+    private static RequesterScope ofConfigs(RequestContext context) {
+        Predicate<String> groups = name -> context.allowsQuietly(Operation.ALTER_CONFIGS, ResourceType.GROUP, name);
+        return new RequesterScope(topics(context, Operation.ALTER_CONFIGS), groups.test(ANY_NAME) ? null : groups);
+    }
+
+    /** Null if the client may do this with every topic. */
+    private static Predicate<String> topics(RequestContext context, Operation operation) {
+        if (context.allowsQuietly(operation, ResourceType.TOPIC, ANY_NAME)) {
+            return null;
+        }
+        return name -> context.allowsQuietly(operation, ResourceType.TOPIC, name);
+    }
+}
