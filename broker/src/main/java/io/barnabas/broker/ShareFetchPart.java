@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 
 import io.barnabas.broker.config.GroupSettings;
 import io.barnabas.broker.controlplane.GroupTypes;
+import io.barnabas.broker.controlplane.channel.MetadataCatchUp;
 import io.barnabas.broker.handler.share.ShareAcknowledgeHandler;
 import io.barnabas.broker.handler.share.ShareFetchHandler;
 import io.barnabas.broker.handler.share.ShareRequests;
@@ -44,8 +45,15 @@ final class ShareFetchPart {
                 replicas.coldReads().warm(range);
             }
         };
+        var catchUp = new MetadataCatchUp(context.controller(), replicas.cluster());
         shares = new SharePartitions(
-                states, letters, this::rulesOf, disks, context.environment().timer(), context.telemetry());
+                states,
+                letters,
+                this::rulesOf,
+                catchUp::await,
+                disks,
+                context.environment().timer(),
+                context.telemetry());
         sessions = new ShareSessions(context.config().intValue("group.share.max.share.sessions"));
     }
 

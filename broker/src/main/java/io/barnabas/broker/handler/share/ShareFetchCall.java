@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.share.partition.Claim;
 import io.barnabas.broker.share.partition.Delivery;
 import io.barnabas.broker.share.partition.Demand;
@@ -15,6 +17,7 @@ import io.barnabas.broker.share.partition.WaitingFetches;
 import io.barnabas.broker.share.session.ShareSession;
 import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ShareFetchRequest;
 import io.barnabas.protocol.message.ShareFetchResponse;
@@ -34,7 +37,6 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
     private final RequestContext context;
     private final ShareSession session;
     private final Acknowledgements acknowledgements;
-    private final ShareRules rules;
     private final int epoch;
     private final int maxWaitMs;
     private final int minBytes;
@@ -44,6 +46,11 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
     private final List<ShareTarget> targets = new ArrayList<>();
     private final CompletableFuture<ShareFetchResponse> answer = new CompletableFuture<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
+    private ShareRules rules;
+
+    /** The configs from which {@link #rules} was read, or older ones. */
+    private ConfigsImage configs;
+
     private long leftRecords;
     private long leftBytes;
     private Wait wait;
@@ -74,6 +81,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
         this.context = context;
         this.session = session;
         this.acknowledgements = acknowledgements;
+        configs = requests.cluster().image().configs();
         rules = requests.shares().rules(session.groupId());
         epoch = request.shareSessionEpoch();
         maxWaitMs = request.maxWaitMs();
@@ -141,7 +149,23 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
     private void pass() {
         if (!isPassing && !isEnded) {
             isPassing = true;
+            followConfigs();
             passOn(hasEnoughBytes() ? 0 : targets.size());
+        }
+    }
+
+    /** The client chooses how long a request waits, so it must not keep the configs with which it began. */
+    @SuppressWarnings("ReferenceEquality") // An image keeps the parts that have not changed.
+    private void followConfigs() {
+        var newest = requests.cluster().image().configs();
+        if (newest != configs) {
+            configs = newest;
+            rules = requests.shares().rules(session.groupId());
+            for (var target : targets) {
+                if (target.share != null) {
+                    target.share.follow(rules);
+                }
+            }
         }
     }
 
@@ -300,9 +324,31 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
 
     private void respond() {
         end();
+        if (hasRecords && (isParked || acknowledgements.hasAny())) {
+            withholdForbidden();
+        }
         var response = new ShareFetchAnswer(requests.cluster(), context, session, rules.lockMs())
                 .of(targets, acknowledgements);
         answer.complete(response);
+    }
+
+    /**
+     * Checks the ACLs again after a wait. A denied group gets no error here, which would hide the results of the
+     * acknowledgements, but at its next request.
+     */
+    private void withholdForbidden() {
+        boolean readsGroup = context.allows(Operation.READ, ResourceType.GROUP, session.groupId());
+        for (var target : targets) {
+            if (target.delivery.acquired().isEmpty()) {
+                continue;
+            }
+            if (!context.allows(Operation.READ, ResourceType.TOPIC, target.name.topic())) {
+                target.giveBack(session.memberId());
+                target.delivery = Delivery.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+            } else if (!readsGroup) {
+                target.giveBack(session.memberId());
+            }
+        }
     }
 
     private void end() {

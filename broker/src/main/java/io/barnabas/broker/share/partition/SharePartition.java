@@ -106,12 +106,16 @@ public final class SharePartition {
         wakeOldest();
     }
 
-    /** Applies the configs that a request has found. */
-    public void follow(ShareRules current) {
-        if (!current.equals(rules)) {
-            rules = current;
+    /** Reads the configs again if a request has found other ones. Those of the request may be the older ones. */
+    public void follow(ShareRules found) {
+        if (!found.equals(rules)) {
+            readRules();
             post(() -> {});
         }
+    }
+
+    private synchronized void readRules() {
+        rules = surroundings.rules().apply(key.groupId());
     }
 
     /** Acquires records, once it is certain that no later leader had finished them when the request came. */
@@ -264,19 +268,38 @@ public final class SharePartition {
                     .worker()
                     .execute(() -> begin(stored, stored.startOffset())));
         } else {
-            var chosen = StartOffsets.choose(partition, rules.offsetReset(), surroundings.disks())
-                    .exceptionally(failure -> {
-                        LOG.debug("The share partition {} finds no start offset", key, failure);
-                        return ShareStates.NO_OFFSET;
-                    });
-            onWorker(chosen, start -> {
+            beginAnew(stored);
+        }
+    }
+
+    /**
+     * The start offset is stored for good, so it must follow from the newest configs. It is chosen before the wait for
+     * them, so that {@code latest} does not skip the records that arrive meanwhile.
+     */
+    private void beginAnew(ShareStates.State stored) {
+        var reset = rules.offsetReset();
+        var early = chooseStart(reset);
+        onWorker(surroundings.catchUp().get(), done -> {
+            if (!leads()) {
+                return;
+            }
+            readRules();
+            var newest = rules.offsetReset();
+            onWorker(newest.equals(reset) ? early : chooseStart(newest), start -> {
                 if (start >= 0) {
                     begin(stored, start);
                 } else {
                     unload(ErrorCode.KAFKA_STORAGE_ERROR);
                 }
             });
-        }
+        });
+    }
+
+    private CompletionStage<Long> chooseStart(String reset) {
+        return StartOffsets.choose(partition, reset, surroundings.disks()).exceptionally(failure -> {
+            LOG.debug("The share partition {} finds no start offset", key, failure);
+            return ShareStates.NO_OFFSET;
+        });
     }
 
     private void begin(ShareStates.State stored, long start) {
@@ -431,7 +454,7 @@ public final class SharePartition {
             return;
         }
         alarmMs = Window.NEVER;
-        rules = surroundings.rules().apply(key.groupId());
+        readRules();
         if (window == null) {
             load();
             return;

@@ -2,9 +2,11 @@ package io.barnabas.broker.share.partition;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Partition;
@@ -26,6 +28,7 @@ public final class SharePartitions {
             ShareStates states,
             DeadLetters letters,
             Function<String, ShareRules> rules,
+            Supplier<CompletionStage<Void>> catchUp,
             Disks disks,
             Timer timer,
             ShareCounts counts,
@@ -35,15 +38,18 @@ public final class SharePartitions {
      * Creates the set, without threads or timers.
      *
      * @param rules the current configs of a group
+     * @param catchUp returns a stage that completes when {@code rules} has all configs that are committed now
      */
     public SharePartitions(
             ShareStates states,
             DeadLetters letters,
             Function<String, ShareRules> rules,
+            Supplier<CompletionStage<Void>> catchUp,
             Disks disks,
             Timer timer,
             Telemetry telemetry) {
-        surroundings = new Surroundings(states, letters, rules, disks, timer, new ShareCounts(telemetry), loaded);
+        surroundings =
+                new Surroundings(states, letters, rules, catchUp, disks, timer, new ShareCounts(telemetry), loaded);
     }
 
     public ShareRules rules(String groupId) {

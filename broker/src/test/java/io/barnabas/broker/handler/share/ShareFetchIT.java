@@ -25,6 +25,8 @@ import io.barnabas.protocol.message.CreateAclsRequest;
 import io.barnabas.protocol.message.CreateAclsResponse;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
+import io.barnabas.protocol.message.DeleteAclsRequest;
+import io.barnabas.protocol.message.DeleteAclsResponse;
 import io.barnabas.protocol.message.DeleteRecordsRequest;
 import io.barnabas.protocol.message.DeleteRecordsResponse;
 import io.barnabas.protocol.message.DeleteTopicsRequest;
@@ -39,6 +41,7 @@ import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.message.ReadShareGroupStateSummaryRequest;
 import io.barnabas.protocol.message.ReadShareGroupStateSummaryResponse;
+import io.barnabas.protocol.message.ShareFetchResponse;
 import io.barnabas.protocol.wire.RecordBytes;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -407,15 +410,7 @@ class ShareFetchIT {
         produce(10, 10);
         var member = member("a");
         assertEquals("0-9x1", member.fetch(10));
-        var denial = new CreateAclsRequest.AclCreation()
-                .resourceType(ResourceType.TOPIC.code())
-                .resourceName(name)
-                .resourcePatternType(PatternType.LITERAL.code())
-                .principal("User:*")
-                .host("*")
-                .operation(AclOperation.READ.code())
-                .permissionType(AclPermissionType.DENY.code());
-        admin.call(new CreateAclsRequest().creations(List.of(denial)), 3, CreateAclsResponse.class);
+        denyReading(ResourceType.TOPIC);
         assertEquals(ErrorCode.TOPIC_AUTHORIZATION_FAILED, member.acknowledge(0, 9, ACCEPT));
         var refused = member.call(member.request(10, FOR_EVER_MS))
                 .responses()
@@ -424,6 +419,61 @@ class ShareFetchIT {
                 .get(0);
         assertEquals(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code(), refused.errorCode());
         assertEquals(List.of(), refused.acquiredRecords());
+    }
+
+    @Test
+    void aWaitingFetchGetsNoRecordAfterTheTopicWasDenied() throws Exception {
+        var response = waitingFetchAfterDenial(ResourceType.TOPIC);
+        var refused = response.responses().get(0).partitions().get(0);
+        assertEquals(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code(), refused.errorCode());
+        assertEquals(List.of(), refused.acquiredRecords());
+        assertEquals(0, refused.records().sizeBytes());
+    }
+
+    @Test
+    void aWaitingFetchGetsNoRecordAfterTheGroupWasDenied() throws Exception {
+        assertEquals("", acquired(waitingFetchAfterDenial(ResourceType.GROUP)));
+    }
+
+    /** Also checks that the record that was withheld is free, and has lost no delivery. */
+    private ShareFetchResponse waitingFetchAfterDenial(ResourceType type) throws Exception {
+        produce(10);
+        var member = member("a");
+        assertEquals("0-9x1", member.fetch(10));
+        member.send(acknowledging(member.request(10, FOR_EVER_MS), 0, 9, ACCEPT));
+        await(() -> storedStart() == 10);
+        denyReading(type);
+        produce(1);
+        var response = member.receive();
+        var denials = new DeleteAclsRequest.DeleteAclsFilter()
+                .resourceTypeFilter(type.code())
+                .resourceNameFilter(name)
+                .principalFilter(null)
+                .hostFilter(null)
+                .operation(AclOperation.READ.code())
+                .permissionType(AclPermissionType.DENY.code());
+        admin.call(new DeleteAclsRequest().filters(List.of(denials)), 3, DeleteAclsResponse.class);
+        assertEquals("10-10x1", member("b").fetch(10));
+        return response;
+    }
+
+    /** Everything else stays allowed. */
+    private void denyReading(ResourceType type) throws IOException {
+        var acls = List.of(
+                acl(type, AclOperation.ALL, AclPermissionType.ALLOW),
+                acl(type, AclOperation.READ, AclPermissionType.DENY));
+        admin.call(new CreateAclsRequest().creations(acls), 3, CreateAclsResponse.class);
+    }
+
+    private CreateAclsRequest.AclCreation acl(ResourceType type, AclOperation operation, AclPermissionType permission) {
+        return new CreateAclsRequest.AclCreation()
+                .resourceType(type.code())
+                .resourceName(name)
+                .resourcePatternType(PatternType.LITERAL.code())
+                .principal("User:*")
+                .host("*")
+                .operation(operation.code())
+                .permissionType(permission.code());
     }
 
     @Test

@@ -90,6 +90,7 @@ final class ShareRig implements AutoCloseable {
                 new States(),
                 new Letters(),
                 group -> new ShareRules(LOCK_MS, 5, 2000, false, true, "latest", hasDeadLetters),
+                () -> CompletableFuture.completedFuture(null),
                 new Warming(),
                 timer,
                 telemetry);
