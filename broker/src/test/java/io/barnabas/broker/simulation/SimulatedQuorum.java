@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 import io.barnabas.metadata.quorum.Quorum;
 import io.barnabas.metadata.quorum.QuorumListener;
@@ -35,6 +36,9 @@ final class SimulatedQuorum {
     /** How much of the log is on the disk of each node. */
     private final Map<Integer, Integer> stored = new HashMap<>();
 
+    /** Until when a follower applies nothing, by its id. */
+    private final Map<Integer, Long> heldUntilNs = new HashMap<>();
+
     private Member leader;
     private long term;
     private double failures;
@@ -59,6 +63,11 @@ final class SimulatedQuorum {
     /** From now on, no member lags far behind. */
     void withoutLongLags() {
         longLags = 0;
+    }
+
+    /** A follower applies no metadata for this time. Its network works. */
+    void holdBack(int nodeId, long ms) {
+        heldUntilNs.put(nodeId, events.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms));
     }
 
     /** Whether there is only one voter. */
@@ -249,7 +258,8 @@ final class SimulatedQuorum {
             if (leader == null || leader == this) {
                 return;
             }
-            if (leader.isAwake() && network.isWhole(leader.nodeId, nodeId)) {
+            boolean isHeld = heldUntilNs.containsKey(nodeId) && heldUntilNs.get(nodeId) - events.nanoTime() > 0;
+            if (!isHeld && leader.isAwake() && network.isWhole(leader.nodeId, nodeId)) {
                 if (knownTerm != term) {
                     stepDown();
                     knownTerm = term;
