@@ -15,12 +15,16 @@ import io.barnabas.broker.peer.SourceAccess;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the client file of a source and its stores before each connection, so that a new password or certificate needs
  * no restart. Any thread.
  */
 final class SourceCredentials implements Credentials, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceCredentials.class);
+
     private final SourceAccess access;
     /** It starts with the first connection to a secured source, and runs the logins too. */
     private final EventExecutor thread = new DefaultEventExecutor(new DefaultThreadFactory("mirror-login", true));
@@ -31,6 +35,7 @@ final class SourceCredentials implements Credentials, AutoCloseable {
     private Map<String, String> values = Map.of();
     private ClientSecurity loaded = ClientSecurity.NONE;
     private boolean closed;
+    private String logged = "";
 
     SourceCredentials(SourceAccess access) {
         this.access = access;
@@ -70,7 +75,7 @@ final class SourceCredentials implements Credentials, AutoCloseable {
         if (closed) {
             throw ended();
         }
-        var file = SourceFile.read(access);
+        var file = SourceFile.read(access, this::logOnce);
         try {
             load(file.values());
         } catch (SettingsException e) {
@@ -78,6 +83,14 @@ final class SourceCredentials implements Credentials, AutoCloseable {
         }
         var login = loaded.mechanism().map(mechanism -> PeerLogin.on(thread, mechanism));
         return PeerSecurity.ofClient(protocol(), tls, login.orElse(null));
+    }
+
+    /** Connections are tried again and again. */
+    private void logOnce(String line) {
+        if (!line.equals(logged)) {
+            logged = line;
+            LOG.warn("{}", line);
+        }
     }
 
     private void load(Map<String, String> current) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.HostPort;
@@ -14,6 +15,7 @@ import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.ClientProperties;
 import io.barnabas.broker.peer.SourceAccess;
+import io.barnabas.broker.text.Escapes;
 
 /**
  * The client file that {@code mirror.source.config} names, as it was read at one time. Whoever may start a mirror
@@ -35,12 +37,13 @@ final class SourceFile {
     /**
      * Reads the file for a secured source. It waits for the disk.
      *
+     * @param toLog gets what only those may know who can read this node's files
      * @throws SettingsException if there is none, or if it is not meant for this source
      */
-    static SourceFile read(SourceAccess access) {
+    static SourceFile read(SourceAccess access, Consumer<String> toLog) {
         var path = pathOf(access);
         try {
-            var values = ClientProperties.resolve(written(path));
+            var values = ClientProperties.resolve(ofClient(path, access, toLog));
             var settings = SecuritySettings.of(values);
             requireServers(settings, access);
             if (settings.text("security.protocol").orElse("PLAINTEXT").equalsIgnoreCase("PLAINTEXT")) {
@@ -48,7 +51,7 @@ final class SourceFile {
                         + " SASL_SSL or SASL_PLAINTEXT.");
             }
             return new SourceFile(path, values);
-        } catch (IOException | SettingsException e) {
+        } catch (SettingsException e) {
             throw unusable(path, e);
         }
     }
@@ -63,6 +66,23 @@ final class SourceFile {
         } catch (InvalidPathException e) {
             throw new SettingsException(KEY + " is not the path of a file.", e);
         }
+    }
+
+    /** One sentence for all that is no client file, so that the key cannot tell which paths exist. */
+    private static Map<String, String> ofClient(Path path, SourceAccess access, Consumer<String> toLog) {
+        String why;
+        try {
+            var values = written(path);
+            if (values.containsKey(SERVERS)) {
+                return values;
+            }
+            why = "It has no " + SERVERS + ".";
+        } catch (IOException e) {
+            why = e.getMessage();
+        }
+        toLog.accept(Escapes.name("The client file " + path + " (" + KEY + ") cannot be used. " + why));
+        throw new SettingsException("It must be a readable text file with the line " + SERVERS + "=" + access.servers()
+                + ". The broker's log says what is wrong.");
     }
 
     private static Map<String, String> written(Path path) throws IOException {

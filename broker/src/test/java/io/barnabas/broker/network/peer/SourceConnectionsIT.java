@@ -255,17 +255,17 @@ class SourceConnectionsIT {
             connect(address.toString(), address, clusterId, true);
             assertFails(BOOTSTRAP, "set mirror.source.config");
             file = dir.resolve("missing");
-            assertFails(BOOTSTRAP, "There is no file");
+            assertOnlyTheLogSays(address, "There is no file");
             file = dir;
-            assertFails(BOOTSTRAP, "not a regular file");
+            assertOnlyTheLogSays(address, "not a regular file");
             file = Files.writeString(dir.resolve("file"), "security.protocol=SSL");
-            assertFails(BOOTSTRAP, "Add the line bootstrap.servers=" + address);
+            assertOnlyTheLogSays(address, "It has no bootstrap.servers");
             Files.writeString(file, "bootstrap.servers=\"PLAINTEXT://" + address + "\"");
             assertFails(BOOTSTRAP, "Remove the quotes");
             Files.writeString(file, "bootstrap.servers=" + address);
             assertFails(BOOTSTRAP, "Set security.protocol");
             Files.writeString(file, "\0\0\nsecurity.protocol=SSL\nbootstrap.servers=" + address);
-            assertFails(BOOTSTRAP, "it is no text");
+            assertOnlyTheLogSays(address, "it is no text");
             write("SASL_PLAINTEXT", plain(SECRET));
             assertFails(1, "Add " + address + " to its bootstrap.servers");
 
@@ -360,6 +360,17 @@ class SourceConnectionsIT {
 
     private void assertReached() throws Exception {
         assertEquals(clusterId, ask(ask(BOOTSTRAP).brokers().get(0).nodeId()).clusterId());
+    }
+
+    /** Whoever may change a config must not learn which files the node has. */
+    private void assertOnlyTheLogSays(HostPort source, String cause) {
+        try (var log = CapturedLog.of(SourceCredentials.class.getName())) {
+            assertFails(
+                    BOOTSTRAP,
+                    "cannot be used. It must be a readable text file with the line bootstrap.servers=" + source
+                            + ". The broker's log says what is wrong.");
+            assertEquals(1, log.lines(cause).size(), log.lines()::toString);
+        }
     }
 
     private void assertFails(int node, String... parts) {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -23,7 +24,7 @@ final class ScramMessages {
     private static final String BASE64 = "[A-Za-z0-9+/]*+={0,2}";
     private static final Pattern FIRST = Pattern.compile("n,(?:a=(?<actsAs>" + NAME + "))?,(?<bare>n=(?<user>" + NAME
             + "),r=(?<nonce>" + NONCE + ")(?<extensions>(?:" + EXTENSION + ")*+))");
-    private static final Pattern FINAL = Pattern.compile("(?<signed>c=" + BASE64 + ",r=(?<nonce>" + NONCE
+    private static final Pattern FINAL = Pattern.compile("(?<signed>c=(?<binding>" + BASE64 + "),r=(?<nonce>" + NONCE
             + ")(?:(?!,p=)" + EXTENSION + ")*+),p=(?<proof>" + BASE64 + ")");
     private static final Pattern OF_TOKEN = Pattern.compile(",tokenauth=(?i:true)(?:,|$)");
 
@@ -34,16 +35,28 @@ final class ScramMessages {
      *
      * @param actsAs the authorization id; the user if there is none
      * @param isToken whether the user is the id of a delegation token
+     * @param header what comes before the bare part
      * @param bare the part that the proof covers
      */
-    record First(String user, String actsAs, String nonce, boolean isToken, String bare) {}
+    record First(String user, String actsAs, String nonce, boolean isToken, String header, String bare) {
+        /**
+         * Whether the last message repeats the header. Some clients always repeat one without an authorization id, which
+         * means the same, because the id must be that of the user.
+         */
+        boolean isBoundBy(Final last) {
+            return Stream.of(header, "n,,")
+                    .map(text -> Base64.getEncoder().encodeToString(text.getBytes(UTF_8)))
+                    .anyMatch(last.binding()::equals);
+        }
+    }
 
     /**
      * The last message.
      *
+     * @param binding the header of the first message, in Base64
      * @param signed the part that the proof covers
      */
-    record Final(String nonce, ByteBuffer proof, String signed) {}
+    record Final(String binding, String nonce, ByteBuffer proof, String signed) {}
 
     /** Empty if the message is malformed or too long. */
     static Optional<First> first(byte[] message) {
@@ -57,6 +70,7 @@ final class ScramMessages {
                 parts.group("actsAs") == null ? user : unescape(parts.group("actsAs")),
                 parts.group("nonce"),
                 OF_TOKEN.matcher(parts.group("extensions")).find(),
+                parts.group().substring(0, parts.start("bare")),
                 parts.group("bare")));
     }
 
@@ -65,7 +79,8 @@ final class ScramMessages {
         var parts = FINAL.matcher(message.length > MAX_FINAL_BYTES ? "" : new String(message, UTF_8));
         return parts.matches()
                 ? decode(parts.group("proof"))
-                        .map(proof -> new Final(parts.group("nonce"), proof, parts.group("signed")))
+                        .map(proof ->
+                                new Final(parts.group("binding"), parts.group("nonce"), proof, parts.group("signed")))
                 : Optional.empty();
     }
 

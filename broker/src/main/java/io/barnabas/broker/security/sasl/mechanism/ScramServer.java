@@ -84,6 +84,9 @@ public final class ScramServer implements ServerMechanism {
             if (!message.nonce().equals(nonce) && !message.nonce().equals(first.nonce() + nonce)) {
                 return Refusal.invalid("its last SCRAM message has another nonce");
             }
+            if (!first.isBoundBy(message)) {
+                return Refusal.invalid("its last SCRAM message has another header than the first");
+            }
             // Looked up again, so that a password stops working at once when it is removed.
             var account = account(image);
             var signed = (first.bare() + "," + challenge + "," + message.signed()).getBytes(UTF_8);

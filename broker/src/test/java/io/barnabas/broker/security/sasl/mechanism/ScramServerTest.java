@@ -20,6 +20,7 @@ import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import io.barnabas.protocol.metadata.RemoveUserScramCredentialRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -67,6 +68,33 @@ class ScramServerTest {
         assertInvalid(logIn(ALICE, nonce -> nonce + "x"));
         assertInvalid(logIn(ALICE, nonce -> ScramLogin.NONCE));
         assertInvalid(logIn(ALICE, nonce -> ScramLogin.NONCE + ScramLogin.NONCE + nonce));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        n,,        | n,,        | true
+        n,a=alice, | n,a=alice, | true
+        n,a=alice, | n,,        | true
+        n,,        | n,a=alice, | false
+        n,,        | y,,        | false
+        n,a=alice, | n,a=admin, | false
+        n,,        | ''         | false
+        """)
+    void theLastMessageMustRepeatTheHeaderOfTheFirst(String header, String repeated, boolean isAccepted) {
+        var dialog = begin();
+        var bare = "n=alice,r=x";
+        var challenge = assertInstanceOf(Challenge.class, dialog.accept((header + bare).getBytes(UTF_8)));
+        var offer = UTF_8.decode(challenge.bytes()).toString();
+        var signed = "c=" + Base64.getEncoder().encodeToString(repeated.getBytes(UTF_8)) + "," + offer.split(",", 2)[0];
+        var salted = SCRAM.saltedPassword(ALICE.password(), new byte[] {1, 2, 3, 4, 5, 6}, 4_100);
+        var proof = SCRAM.hmac(
+                SCRAM.storedKey(salted), String.join(",", bare, offer, signed).getBytes(UTF_8));
+        var clientKey = SCRAM.clientKey(salted);
+        for (int i = 0; i < proof.length; i++) {
+            proof[i] ^= clientKey[i];
+        }
+        var step = dialog.accept((signed + ",p=" + Base64.getEncoder().encodeToString(proof)).getBytes(UTF_8));
+        assertEquals(isAccepted, step instanceof Success, step::toString);
     }
 
     @Test
