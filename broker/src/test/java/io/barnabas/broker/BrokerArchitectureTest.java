@@ -143,7 +143,7 @@ class BrokerArchitectureTest {
      * <li>{@code Main}, {@code Preload}, {@code RealEnvironment}: they provide the real ones
      * <li>{@code logging}, {@code client}: they do not take part in the work of a running broker
      *   <li>{@code format}: creates the ids of new log directories, before the broker starts
-     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code AdminEndpoint}, {@code ExchangeThreads}, {@code
+     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code http}, {@code AdminEndpoint}, {@code
      *       LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
      *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code PatternThread}, {@code IoLoop}, {@code StallWatch}, {@code HostNames}: a
      *       simulation replaces them
@@ -161,10 +161,11 @@ class BrokerArchitectureTest {
                         "..broker.format..",
                         "..broker.admin..",
                         "..broker.groupview..",
+                        "..broker.http..",
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|ExchangeThreads|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|HostNames|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|HostNames|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

@@ -1,9 +1,10 @@
 package io.barnabas.broker.admin;
 
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.HttpReply;
 import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
 
@@ -68,15 +69,15 @@ public final class NodeStatus implements AdminEndpoint.Pages {
     }
 
     @Override
-    public HttpHandler web(String path) {
+    public Function<HttpCall, HttpReply> web(String path) {
         var node = started;
         return node == null ? null : node.pages.web(path);
     }
 
     /** The names of the node are not known during the start. Its pages then show nothing about topics or clients. */
     @Override
-    public boolean isForeign(HttpExchange exchange) {
+    public boolean isForeign(HttpCall call) {
         var node = started;
-        return node != null && node.pages.isForeign(exchange);
+        return node != null && node.pages.isForeign(call);
     }
 }

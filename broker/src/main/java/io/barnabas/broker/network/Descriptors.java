@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.barnabas.broker.http.AdminHttpServer;
 
 /**
  * Divides the file descriptors of this process. Log files get at most a third. Connections get the rest, except those
@@ -14,8 +15,8 @@ import com.sun.management.UnixOperatingSystemMXBean;
  */
 public final class Descriptors {
     /**
-     * Reserved for files and connections that are open only for a short time: checkpoints, snapshots, the admin
-     * endpoint, connections above the limit that wait for their first request.
+     * Reserved for files and connections that are open only for a short time: checkpoints, snapshots, the clients
+     * of the web page, connections above the limit that wait for their first request.
      */
     private static final int SPARE = 96;
 
@@ -43,7 +44,15 @@ public final class Descriptors {
      */
     public static int forConnections(int logFilesToOpen) {
         return (int) Math.max(
-                1, Math.min(Integer.MAX_VALUE, limit() - open() - logFilesToOpen - SPARE - RESERVES * forNodes()));
+                1,
+                Math.min(
+                        Integer.MAX_VALUE,
+                        limit() - open() - logFilesToOpen - SPARE - forAdminPort() - RESERVES * forNodes()));
+    }
+
+    /** Under a very low limit, a full admin port takes the rest from {@link #SPARE}. */
+    private static long forAdminPort() {
+        return Math.min(AdminHttpServer.MAX_DESCRIPTORS, limit() / 15);
     }
 
     /** The size of each reserve for connections between nodes. Two nodes have up to four connections of each kind. */

@@ -83,6 +83,28 @@ public final class EvictingPool<T> {
         return evicted;
     }
 
+    /**
+     * Makes room under a limit that this pool does not know: removes the oldest item of the principal that holds most,
+     * if that holds more than the given one would with the amount.
+     *
+     * @return null if nobody has to make room
+     */
+    public synchronized T evictFor(String principal, long amount) {
+        return mostHeld() > shares.heldBy(principal) + amount ? evict() : null;
+    }
+
+    /** Removes the oldest item of the principal that holds most. Null if nobody holds anything. */
+    public synchronized T evict() {
+        var oldest = oldestOf(shares.largestHolder());
+        remove(oldest);
+        return oldest;
+    }
+
+    /** The amount of the principal that holds most. */
+    public synchronized long mostHeld() {
+        return shares.heldBy(shares.largestHolder());
+    }
+
     /** Makes an item the newest of its principal, if it is in the pool. */
     public synchronized void touch(T item) {
         var holding = holdings.get(item);

@@ -3,39 +3,35 @@ package io.barnabas.broker.telemetry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpServer;
+import io.barnabas.broker.http.AdminHttpServer;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.HttpReply;
 
 /**
  * The HTTP endpoint for operators. It serves /metrics, /healthz, /readyz and further pages of text, for GET and HEAD.
- * A slow client is disconnected after 10 s, or earlier if another client needs its thread ({@link ExchangeThreads}).
+ * A slow client is disconnected after 10 s, or earlier if another client needs its place ({@link AdminHttpServer}).
  */
 public final class AdminEndpoint implements AutoCloseable {
 
-    private static final int WAITING_CONNECTIONS = 1_024;
-    /** The length to pass to the JDK's server for responses to HEAD. It logs a warning for any other length. */
-    private static final int NO_BODY = -1;
-
-    private static final String TEXT = "text/plain; charset=utf-8";
     private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
     private static final String BUSY = "Another page is still being created. Try again in a moment.";
 
-    private final HttpServer server;
     private final Protection protection;
-    private final ExchangeThreads threads;
     private final Telemetry telemetry;
     private final Supplier<CheckResult> healthz;
     private final Supplier<CheckResult> readyz;
     private final MetricsPage page;
     private final Pages pages;
-    /** Requests for pages wait for each other. They must leave threads for the health checks. */
-    private final Semaphore pageThreads = new Semaphore(ExchangeThreads.MAX_THREADS / 2);
+    /** Requests for pages wait for each other. They must leave connections for the health checks. */
+    private final Semaphore pageThreads = new Semaphore(16);
+
+    private AdminHttpServer server;
 
     /**
      * Further pages. Called on the endpoint's threads, one call at a time and not during a scrape. It may block for a
@@ -51,10 +47,9 @@ public final class AdminEndpoint implements AutoCloseable {
         Answer page(String path, String query);
 
         /**
-         * Returns the handler for a path of the web page; null for other paths. The handler responds on its own threads
-         * and closes the exchange.
+         * Returns the handler for a path of the web page; null for other paths.
          */
-        default HttpHandler web(String path) {
+        default Function<HttpCall, HttpReply> web(String path) {
             return null;
         }
 
@@ -62,7 +57,7 @@ public final class AdminEndpoint implements AutoCloseable {
          * Whether the script of another web site may have sent this request through a visitor's browser. Such a request
          * is refused.
          */
-        default boolean isForeign(HttpExchange exchange) {
+        default boolean isForeign(HttpCall call) {
             return false;
         }
 
@@ -76,16 +71,12 @@ public final class AdminEndpoint implements AutoCloseable {
     }
 
     private AdminEndpoint(
-            HttpServer server,
             Protection protection,
-            ExchangeThreads threads,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
             Pages pages) {
-        this.server = server;
         this.protection = protection;
-        this.threads = threads;
         this.telemetry = telemetry;
         this.page = new MetricsPage(telemetry, System::nanoTime);
         this.healthz = healthz;
@@ -106,7 +97,7 @@ public final class AdminEndpoint implements AutoCloseable {
     }
 
     /**
-     * Opens the endpoint. Call it from a daemon thread that nobody waits for, because it loads some 200 classes.
+     * Opens the endpoint.
      *
      * @param port 0 for any free port
      * @param healthz answers /healthz. Called on the endpoint's threads; may block for a few seconds
@@ -123,59 +114,42 @@ public final class AdminEndpoint implements AutoCloseable {
             Supplier<CheckResult> readyz,
             Pages pages)
             throws IOException {
-        limit("sun.net.httpserver.maxReqTime", "10");
-        limit("sun.net.httpserver.maxRspTime", "10");
-        limit("sun.net.httpserver.maxIdleConnections", "16");
-        // Without this setting, each response is delayed by 40 ms, until the client has acknowledged the headers.
-        limit("sun.net.httpserver.nodelay", "true");
         var address = host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
-        var server = protection.listen(address, WAITING_CONNECTIONS);
-        var threads = new ExchangeThreads();
-        var endpoint = new AdminEndpoint(server, protection, threads, telemetry, healthz, readyz, pages);
-        server.createContext("/", endpoint::answer);
-        server.setExecutor(threads);
-        server.start();
+        var endpoint = new AdminEndpoint(protection, telemetry, healthz, readyz, pages);
+        endpoint.server = AdminHttpServer.open(address, protection.tls(), endpoint::answer);
         return endpoint;
     }
 
     public int port() {
-        return server.getAddress().getPort();
+        return server.port();
     }
 
     @Override
     public void close() {
-        server.stop(0);
-        threads.close();
+        server.close();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        var web = threads.compute(() -> pages.web(exchange.getRequestURI().getPath()));
+    private HttpReply answer(HttpCall call) {
+        var web = pages.web(call.uri().getPath());
         if (web != null) {
-            web.handle(exchange);
-            return;
+            return web.apply(call);
         }
-        try (exchange) {
-            if (threads.compute(() -> pages.isForeign(exchange))) {
-                text(
-                        exchange,
-                        403,
-                        "Browsers cannot open this page by this name, because another site could use such a name to"
-                                + " read it. Use the IP address or the host name of the node.");
-                return;
-            }
-            if (!exchange.getRequestMethod().equals("GET") && !isHead(exchange)) {
-                exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-                text(exchange, 405, "Only GET and HEAD are served here.");
-                return;
-            }
-            switch (exchange.getRequestURI().getPath()) {
-                case "/metrics" -> metrics(exchange);
-                case "/healthz" -> check(exchange, threads.compute(healthz));
-                case "/readyz" -> check(exchange, threads.compute(readyz));
-                case "/insyncz" -> check(exchange, threads.compute(pages::insyncz));
-                default -> page(exchange);
-            }
+        if (pages.isForeign(call)) {
+            return HttpReply.text(
+                    403,
+                    "Browsers cannot open this page by this name, because another site could use such a name to"
+                            + " read it. Use the IP address or the host name of the node.");
         }
+        if (!call.method().equals("GET") && !call.isHead()) {
+            return HttpReply.text(405, "Only GET and HEAD are served here.").with("Allow", "GET, HEAD");
+        }
+        return switch (call.uri().getPath()) {
+            case "/metrics" -> metrics(call);
+            case "/healthz" -> check(healthz.get());
+            case "/readyz" -> check(readyz.get());
+            case "/insyncz" -> check(pages.insyncz());
+            default -> page(call.uri());
+        };
     }
 
     /** Returns {@code busy} if too many requests for pages wait already. */
@@ -184,7 +158,7 @@ public final class AdminEndpoint implements AutoCloseable {
             return busy;
         }
         try {
-            return threads.compute(creation);
+            return creation.get();
         } finally {
             pageThreads.release();
         }
@@ -201,65 +175,29 @@ public final class AdminEndpoint implements AutoCloseable {
         }
     }
 
-    private void page(HttpExchange exchange) throws IOException {
-        var answer = createPage(() -> textPage(exchange.getRequestURI()), new Pages.Answer(503, BUSY));
+    private HttpReply page(URI uri) {
+        var answer = createPage(() -> textPage(uri), new Pages.Answer(503, BUSY));
         if (answer == null) {
-            text(
-                    exchange,
+            return HttpReply.text(
                     404,
                     "The pages are /metrics, /healthz, /readyz, /insyncz, /groups and /groups/NAME/rebalances. Escape"
                             + " NAME as in any URL.");
-        } else {
-            text(exchange, answer.status(), answer.text());
         }
+        return HttpReply.text(answer.status(), answer.text());
     }
 
-    private void metrics(HttpExchange exchange) throws IOException {
-        if (!protection.showsMetricsTo(exchange.getRequestHeaders().getFirst("Authorization"))) {
-            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
-            text(
-                    exchange,
-                    401,
-                    "Send the header \"Authorization: Bearer TOKEN\" with the value of admin.metrics.token.");
-            return;
+    private HttpReply metrics(HttpCall call) {
+        if (!protection.showsMetricsTo(call.header("Authorization"))) {
+            return HttpReply.text(
+                            401,
+                            "Send the header \"Authorization: Bearer TOKEN\" with the value of admin.metrics.token.")
+                    .with("WWW-Authenticate", "Bearer");
         }
-        if (isHead(exchange)) {
-            exchange.getResponseHeaders().set("Content-Type", METRICS);
-            exchange.sendResponseHeaders(200, NO_BODY);
-            return;
-        }
-        var body = createPage(page::text, null);
-        if (body == null) {
-            text(exchange, 503, BUSY);
-            return;
-        }
-        exchange.getResponseHeaders().set("Content-Type", METRICS);
-        exchange.sendResponseHeaders(200, body.length);
-        exchange.getResponseBody().write(body);
+        var body = call.isHead() ? new byte[0] : createPage(page::text, null);
+        return body == null ? HttpReply.text(503, BUSY) : new HttpReply(200, METRICS, ByteBuffer.wrap(body));
     }
 
-    private static void check(HttpExchange exchange, CheckResult result) throws IOException {
-        text(exchange, result.passes() ? 200 : 503, result.text());
-    }
-
-    private static void text(HttpExchange exchange, int status, String text) throws IOException {
-        exchange.getResponseHeaders().set("Content-Type", TEXT);
-        if (isHead(exchange)) {
-            exchange.sendResponseHeaders(status, NO_BODY);
-            return;
-        }
-        var body = (text + "\n").getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(status, body.length);
-        exchange.getResponseBody().write(body);
-    }
-
-    private static boolean isHead(HttpExchange exchange) {
-        return exchange.getRequestMethod().equals("HEAD");
-    }
-
-    private static void limit(String property, String value) {
-        if (System.getProperty(property) == null) {
-            System.setProperty(property, value);
-        }
+    private static HttpReply check(CheckResult result) {
+        return HttpReply.text(result.passes() ? 200 : 503, result.text());
     }
 }

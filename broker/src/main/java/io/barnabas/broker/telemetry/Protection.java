@@ -1,15 +1,9 @@
 package io.barnabas.broker.telemetry;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
-
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -23,15 +17,6 @@ public record Protection(Optional<SSLContext> tls, Optional<String> metricsToken
     public static final Protection NONE = new Protection(Optional.empty(), Optional.empty());
 
     private static final String BEARER = "Bearer ";
-
-    HttpServer listen(InetSocketAddress address, int backlog) throws IOException {
-        if (tls.isEmpty()) {
-            return HttpServer.create(address, backlog);
-        }
-        var server = HttpsServer.create(address, backlog);
-        server.setHttpsConfigurator(new HttpsConfigurator(tls.get()));
-        return server;
-    }
 
     /** @param authorization the request's header; null if it has none */
     boolean showsMetricsTo(String authorization) {

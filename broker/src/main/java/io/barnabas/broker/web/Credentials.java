@@ -2,11 +2,15 @@ package io.barnabas.broker.web;
 
 import java.util.Base64;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Escapes;
+import org.jose4j.base64url.Base64Url;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.consumer.InvalidJwtException;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -42,6 +46,23 @@ record Credentials(String user, String secret) {
                     : Optional.empty();
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
+        }
+    }
+
+    /**
+     * Whose share of the sessions these credentials use, once a broker has accepted them. Tokens without a subject have
+     * one share together.
+     */
+    String holder() {
+        if (user != null) {
+            return user;
+        }
+        var parts = secret.split("\\.", 3);
+        try {
+            var claims = JwtClaims.parse(Base64Url.decodeToUtf8String(parts.length == 3 ? parts[1] : ""));
+            return Objects.toString(claims.getClaimValue("sub"), "");
+        } catch (InvalidJwtException e) {
+            return "";
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import com.sun.net.httpserver.HttpExchange;
+import io.barnabas.broker.http.HttpCall;
 
 /**
  * The host names that URLs of the page may contain. They prevent DNS rebinding: another web site could let its own name
@@ -51,8 +51,7 @@ final class HostNames {
      * browsers are exposed to DNS rebinding. They always send Accept-Language, which scripts can
      * change but not remove, and those programs do not send it.
      */
-    boolean isForeignToTexts(HttpExchange exchange) {
-        var headers = exchange.getRequestHeaders();
-        return headers.containsKey("Accept-Language") && !include(headers.getFirst("Host"));
+    boolean isForeignToTexts(HttpCall call) {
+        return call.header("Accept-Language") != null && !include(call.header("Host"));
     }
 }

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
@@ -12,6 +13,7 @@ import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.controlplane.NodeConfig;
+import io.barnabas.broker.security.sasl.oauth.OAuthServer;
 import io.barnabas.metadata.image.Acl;
 import io.barnabas.metadata.image.MetadataImage;
 
@@ -23,6 +25,7 @@ import io.barnabas.metadata.image.MetadataImage;
  * @param tls of the connections to brokers, without a login
  * @param acls those that are enforced
  * @param hasScram whether a user has a password for a mechanism in the metadata
+ * @param believesUnsigned whether anybody can write a token that the listener accepts
  * @param whyClosed empty while the page is open
  */
 record PageAccess(
@@ -31,9 +34,16 @@ record PageAccess(
         Supplier<ClientSecurity> tls,
         Supplier<Collection<Acl>> acls,
         BiPredicate<String, String> hasScram,
+        BooleanSupplier believesUnsigned,
         Supplier<Optional<String>> whyClosed) {
     static final PageAccess OPEN = new PageAccess(
-            false, List.of(), () -> ClientSecurity.NONE, List::of, (user, mechanism) -> false, Optional::empty);
+            false,
+            List.of(),
+            () -> ClientSecurity.NONE,
+            List::of,
+            (user, mechanism) -> false,
+            () -> false,
+            Optional::empty);
 
     private static final String NO_LOGIN = "This cluster is secured, and visitors cannot log in here. Open the page of"
             + " a broker that has a listener with PLAIN, SCRAM or OAUTHBEARER. See \"Access\" in docs/web-page.md.";
@@ -54,6 +64,7 @@ record PageAccess(
                 (user, mechanism) -> Scram.named(mechanism)
                         .map(scram -> image.get().scram().credential(user, scram.type()))
                         .isPresent(),
+                () -> listener.isPresent() && believesUnsigned(listener.get(), config, image.get()),
                 () -> listener.isEmpty() || (asksBrokers && hasSecuredBroker(image.get()))
                         ? Optional.of(NO_LOGIN)
                         : Optional.empty());
@@ -67,7 +78,17 @@ record PageAccess(
                 () -> tls.get().expecting(address.host(), address.port(), name),
                 acls,
                 hasScram,
+                believesUnsigned,
                 whyClosed);
+    }
+
+    /** A controller may lack the brokers' settings. It cannot reach such a listener except by a loopback address. */
+    private static boolean believesUnsigned(PageListener listener, BrokerConfig config, MetadataImage image) {
+        return OAuthServer.believesUnsignedTokens(config.securityOf(listener.name()))
+                && (config.isBroker()
+                        || image.cluster().brokers().stream()
+                                .map(broker -> broker.listeners().get(listener.name()))
+                                .anyMatch(endpoint -> endpoint != null && OAuthServer.isLoopback(endpoint.host())));
     }
 
     private static boolean hasSecuredBroker(MetadataImage image) {

@@ -3,8 +3,8 @@ package io.barnabas.broker.web;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.http.HttpCall;
 
 /** The users who may read records on the web page ({@code admin.page.records}). */
 public enum RecordReaders {
@@ -24,17 +24,17 @@ public enum RecordReaders {
         return valueOf(config.text("admin.page.records").orElseThrow().toUpperCase(Locale.ROOT));
     }
 
-    boolean include(HttpExchange visitor) {
+    boolean include(HttpCall visitor) {
         return switch (this) {
             case ALL -> true;
             case NONE -> false;
-            case LOCAL -> visitor.getRemoteAddress().getAddress().isLoopbackAddress() && !comesThroughProxy(visitor);
+            case LOCAL -> visitor.from().getAddress().isLoopbackAddress() && !comesThroughProxy(visitor);
         };
     }
 
     /** Unless it is configured to add headers, nginx can only be recognised by its old version of HTTP. */
-    private static boolean comesThroughProxy(HttpExchange visitor) {
-        return visitor.getProtocol().equals("HTTP/1.0")
-                || visitor.getRequestHeaders().keySet().stream().anyMatch(PROXY_HEADER.asMatchPredicate());
+    private static boolean comesThroughProxy(HttpCall visitor) {
+        return visitor.protocol().equals("HTTP/1.0")
+                || visitor.headers().keySet().stream().anyMatch(PROXY_HEADER.asMatchPredicate());
     }
 }

@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-import com.sun.net.httpserver.HttpExchange;
 import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.request.Principal;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -38,25 +38,26 @@ final class Visitors {
      * @throws ApiException with SASL_AUTHENTICATION_FAILED if the visitor must log in, and with SECURITY_DISABLED if
      *     that would not help
      */
-    ClientSecurity admit(HttpExchange visitor) {
+    ClientSecurity admit(HttpCall visitor) {
         refuseIfClosed();
         if (access.mechanisms().isEmpty()) {
             refuseIfAddressMatters(visitor, Principal.ANONYMOUS.name());
             return access.tls().get();
         }
-        var login = sessions.use(visitor.getRequestHeaders().getFirst(SESSION)).orElseGet(() -> verify(visitor));
+        var login = sessions.use(visitor.header(SESSION)).orElseGet(() -> verify(visitor));
+        refuseIfUnsigned(visitor, login.credentials());
         refuseIfAddressMatters(visitor, login.credentials().user());
         return login.credentials().over(access.tls().get(), login.mechanism());
     }
 
     /** Returns the token of a new session. */
-    String logIn(HttpExchange visitor) {
+    String logIn(HttpCall visitor) {
         refuseIfClosed();
         return sessions.begin(verify(visitor));
     }
 
-    void logOut(HttpExchange visitor) {
-        sessions.end(visitor.getRequestHeaders().getFirst(SESSION));
+    void logOut(HttpCall visitor) {
+        sessions.end(visitor.header(SESSION));
     }
 
     /** What the login form asks for. */
@@ -73,9 +74,10 @@ final class Visitors {
         });
     }
 
-    private Sessions.Login verify(HttpExchange visitor) {
-        var credentials = Credentials.of(visitor.getRequestHeaders().getFirst("Authorization"))
+    private Sessions.Login verify(HttpCall visitor) {
+        var credentials = Credentials.of(visitor.header("Authorization"))
                 .orElseThrow(() -> new ApiException(ErrorCode.SASL_AUTHENTICATION_FAILED, "Log in as a Kafka user."));
+        refuseIfUnsigned(visitor, credentials);
         for (var mechanism : likelyFirst(credentials.user())) {
             if (credentials.suit(mechanism)
                     && isAccepted(credentials.over(access.tls().get(), mechanism))) {
@@ -84,11 +86,32 @@ final class Visitors {
         }
         if (access.mechanisms().stream().anyMatch(credentials::suit)) {
             // The broker's own line has the address of this node. Its delay limits how many lines there can be.
-            LOG.info("Failed authentication on the web page from {}, with {}", visitor.getRemoteAddress(), credentials);
+            LOG.info("Failed authentication on the web page from {}, with {}", visitor.from(), forLog(credentials));
         }
         throw new ApiException(
                 ErrorCode.SASL_AUTHENTICATION_FAILED,
                 credentials.user() == null ? "The token is not accepted." : "The user or the password is wrong.");
+    }
+
+    /** A name that belongs to no user may be a password that was typed into the wrong field. */
+    private String forLog(Credentials credentials) {
+        boolean isKnown = credentials.user() == null
+                || access.mechanisms().stream()
+                        .anyMatch(mechanism -> access.hasScram().test(credentials.user(), mechanism));
+        return isKnown ? credentials.toString() : "a name that has no SCRAM password";
+    }
+
+    /** Such a listener is safe only because it is bound to loopback, and the page must not carry it further. */
+    private void refuseIfUnsigned(HttpCall visitor, Credentials credentials) {
+        if (credentials.user() == null
+                && access.mechanisms().contains(PageListener.BY_TOKEN)
+                && !RecordReaders.LOCAL.include(visitor)
+                && access.believesUnsigned().getAsBoolean()) {
+            throw new ApiException(
+                    ErrorCode.SECURITY_DISABLED,
+                    "The listener of this page believes unsigned tokens, so tokens count only on the machine of the"
+                            + " node. Set admin.page.listener.name to another listener.");
+        }
     }
 
     /**
@@ -122,7 +145,7 @@ final class Visitors {
      *
      * @param user null if only the brokers know it
      */
-    private void refuseIfAddressMatters(HttpExchange visitor, String user) {
+    private void refuseIfAddressMatters(HttpCall visitor, String user) {
         if (RecordReaders.LOCAL.include(visitor)) {
             return;
         }

@@ -1,23 +1,18 @@
 package io.barnabas.broker.web;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import io.barnabas.broker.groupview.GroupRoutes;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.HttpReply;
+import io.barnabas.broker.pool.AddressGroups;
 import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.text.Json;
 import io.barnabas.protocol.ApiException;
@@ -28,19 +23,14 @@ import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Serves the web page on two threads of its own, so that /metrics and the health checks never wait for it. The page is
+ * Serves the web page, a few requests at a time ({@link PageTurns}). /metrics and the health checks never wait for it. The page is
  * read-only. For each HTTP request, it creates a client that reads from the cluster as the visitor (see {@link Visitors}).
  *
  * <p>The page is only served if the URL contains a name of this node (see {@link HostNames}). Browsers may run only its
  * own scripts and styles, because the names of topics and groups and the contents of records may come from an attacker.
  */
-public final class WebPage implements HttpHandler {
+public final class WebPage {
     private static final Logger LOG = LoggerFactory.getLogger(WebPage.class);
-    private static final int THREADS = 2;
-    private static final int WAITING_REQUESTS = 32;
-    /** The length to pass to the JDK's server for responses without a body. */
-    private static final int NO_BODY = -1;
-
     private static final String JSON = "application/json; charset=utf-8";
     private static final String API = "/api/";
 
@@ -59,15 +49,9 @@ public final class WebPage implements HttpHandler {
             Map.entry("group", Groups::one),
             Map.entry("configs", Configs::read));
 
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_REQUESTS), task -> {
-                var thread = new Thread(task, "admin-page");
-                thread.setDaemon(true);
-                return thread;
-            });
-
-    /** A search may take seconds, so one thread is kept free of them. */
-    private final Semaphore searches = new Semaphore(THREADS - 1);
+    private final PageTurns turns = new PageTurns();
+    /** A search may take seconds, so one turn is kept free of them. */
+    private final Semaphore searches = new Semaphore(PageTurns.AT_A_TIME - 1);
 
     private final Site site;
     private final HostNames names;
@@ -83,77 +67,78 @@ public final class WebPage implements HttpHandler {
         this.site = site;
         names = new HostNames(site.hostNames());
         visitors = new Visitors(site);
-        threads.allowCoreThreadTimeOut(true);
     }
 
-    @Override
-    public void handle(HttpExchange exchange) throws IOException {
+    /** Blocks while it reads from the cluster, but never waits for the visitor. */
+    HttpReply answer(HttpCall call) {
+        return route(call)
+                .with(
+                        "Content-Security-Policy",
+                        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
+                                + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
+                .with("X-Content-Type-Options", "nosniff")
+                .with("Referrer-Policy", "no-referrer")
+                .with("Cross-Origin-Resource-Policy", "same-origin");
+    }
+
+    private HttpReply route(HttpCall call) {
+        var path = call.uri().getPath();
+        var host = call.header("Host");
+        if (GroupRoutes.includes(path) ? names.isForeignToTexts(call) : !names.include(host)) {
+            return error(
+                    403,
+                    "This page is not shown under the name " + host + ", because another site could use such a name"
+                            + " to read it. Open it by the IP address or the host name of the broker.");
+        } else if (isAboutSession(call, path)) {
+            return inTurn(call, () -> changeSession(call, path));
+        } else if (!call.method().equals("GET") && !call.isHead()) {
+            return error(405, "The page is read-only, so use GET or HEAD.").with("Allow", "GET, HEAD");
+        } else if (path.startsWith(API)) {
+            return inTurn(call, () -> ask(call, ENDPOINTS.get(path.substring(API.length()))));
+        } else if (GroupRoutes.includes(path)) {
+            return inTurn(call, () -> groupText(call));
+        }
+        return file(path);
+    }
+
+    private HttpReply inTurn(HttpCall call, Supplier<Object> question) {
+        return turns.inTurn(AddressGroups.of(call.from().getAddress()), () -> respond(call, question))
+                .orElseGet(() -> error(503, "Too many requests wait for an answer. Try again in a moment."))
+                .with("Cache-Control", "no-store");
+    }
+
+    private static HttpReply file(String path) {
         try {
-            threads.execute(() -> answer(exchange));
-        } catch (RejectedExecutionException e) {
-            try (exchange) {
-                error(exchange, 503, "Too many requests wait for an answer. Try again in a moment.");
-            }
-        }
-    }
-
-    private void answer(HttpExchange exchange) {
-        try (exchange) {
-            var path = exchange.getRequestURI().getPath();
-            var host = exchange.getRequestHeaders().getFirst("Host");
-            if (GroupRoutes.includes(path) ? names.isForeignToTexts(exchange) : !names.include(host)) {
-                error(
-                        exchange,
-                        403,
-                        "This page is not shown under the name " + host + ", because another site could use such a name"
-                                + " to read it. Open it by the IP address or the host name of the broker.");
-            } else if (isAboutSession(exchange, path)) {
-                respond(exchange, () -> changeSession(exchange, path));
-            } else if (!exchange.getRequestMethod().equals("GET") && !isHead(exchange)) {
-                exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-                error(exchange, 405, "The page is read-only, so use GET or HEAD.");
-            } else if (path.startsWith(API)) {
-                respond(exchange, () -> ask(exchange, ENDPOINTS.get(path.substring(API.length()))));
-            } else if (GroupRoutes.includes(path)) {
-                respond(exchange, () -> groupText(exchange));
-            } else {
-                file(exchange, path);
-            }
+            var file = PageFiles.read(path);
+            return file == null
+                    ? error(404, "There is no such file.")
+                    : new HttpReply(200, file.type(), ByteBuffer.wrap(file.content()))
+                            .with("Cache-Control", "no-cache");
         } catch (IOException e) {
-            LOG.debug("The browser has closed the connection", e);
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static void file(HttpExchange exchange, String path) throws IOException {
-        var file = PageFiles.read(path);
-        if (file == null) {
-            error(exchange, 404, "There is no such file.");
-        } else {
-            exchange.getResponseHeaders().set("Cache-Control", "no-cache");
-            send(exchange, 200, file.type(), ByteBuffer.wrap(file.content()));
-        }
-    }
-
-    private static boolean isAboutSession(HttpExchange exchange, String path) {
-        return exchange.getRequestMethod().equals("POST")
-                && exchange.getRequestHeaders().containsKey(Visitors.SESSION)
+    private static boolean isAboutSession(HttpCall call, String path) {
+        return call.method().equals("POST")
+                && call.header(Visitors.SESSION) != null
                 && (path.equals(LOGIN) || path.equals(API + "logout"));
     }
 
-    private Object changeSession(HttpExchange exchange, String path) {
+    private Object changeSession(HttpCall call, String path) {
         if (path.equals(LOGIN)) {
-            return Answer.of("session", visitors.logIn(exchange));
+            return Answer.of("session", visitors.logIn(call));
         }
-        visitors.logOut(exchange);
+        visitors.logOut(call);
         return Answer.of();
     }
 
-    private Object groupText(HttpExchange exchange) {
-        var uri = exchange.getRequestURI();
+    private Object groupText(HttpCall call) {
+        var uri = call.uri();
         if (site.own() == null) {
             throw noSuchPath();
         }
-        try (var client = site.connect(visitors.admit(exchange))) {
+        try (var client = site.connect(visitors.admit(call))) {
             return Optional.ofNullable(GroupRoutes.page(
                             uri.getRawPath(), uri.getRawQuery(), new GroupTexts(client, site.nodeId())))
                     .orElseThrow(WebPage::noSuchPath);
@@ -164,44 +149,35 @@ public final class WebPage implements HttpHandler {
         return new ApiException(ErrorCode.RESOURCE_NOT_FOUND, "There is no such path.");
     }
 
-    private void respond(HttpExchange exchange, Supplier<Object> question) throws IOException {
+    private HttpReply respond(HttpCall call, Supplier<Object> question) {
         Object answer;
         try {
             answer = question.get();
         } catch (IllegalArgumentException e) {
-            error(exchange, 400, e.getMessage());
-            return;
+            return error(400, e.getMessage());
         } catch (ApiException e) {
-            refuse(exchange, e);
-            return;
+            return refuse(call, e);
         } catch (RuntimeException e) {
-            LOG.error("The request for {} failed unexpectedly", exchange.getRequestURI(), e);
-            error(exchange, 500, "The request failed unexpectedly. The log of the broker has the details.");
-            return;
+            LOG.error("The request for {} failed unexpectedly", call.uri(), e);
+            return error(500, "The request failed unexpectedly. The log of the broker has the details.");
         }
         if (answer instanceof OneRecord.Download download) {
             // A browser saves this type and never shows or runs it, whatever the bytes look like.
-            exchange.getResponseHeaders()
-                    .set("Content-Disposition", "attachment; filename=\"" + download.fileName() + "\"");
-            exchange.getResponseHeaders().set("Cache-Control", "no-store");
-            send(exchange, 200, "application/octet-stream", download.content());
+            return new HttpReply(200, "application/octet-stream", download.content())
+                    .with("Content-Disposition", "attachment; filename=\"" + download.fileName() + "\"");
         } else if (answer instanceof AdminEndpoint.Pages.Answer page) {
-            exchange.getResponseHeaders().set("Cache-Control", "no-store");
-            send(exchange, page.status(), "text/plain; charset=utf-8", UTF_8.encode(page.text() + "\n"));
-        } else {
-            json(exchange, 200, answer);
+            return HttpReply.text(page.status(), page.text());
         }
+        return json(200, answer);
     }
 
-    private Object ask(HttpExchange exchange, Endpoint endpoint) {
+    private Object ask(HttpCall call, Endpoint endpoint) {
         if (endpoint == null) {
             throw noSuchPath();
         }
-        var security = visitors.admit(exchange);
+        var security = visitors.admit(call);
         var parameters = Parameters.parse(
-                exchange.getRequestURI().getRawQuery(),
-                site.nodeId(),
-                site.recordReaders().include(exchange));
+                call.uri().getRawQuery(), site.nodeId(), site.recordReaders().include(call));
         boolean isSearch = Search.isAsked(parameters);
         if (isSearch && !searches.tryAcquire()) {
             throw new ApiException(
@@ -217,19 +193,19 @@ public final class WebPage implements HttpHandler {
         }
     }
 
-    private void refuse(HttpExchange exchange, ApiException refusal) throws IOException {
+    private HttpReply refuse(HttpCall call, ApiException refusal) {
         var answer = Answer.of("error", refusal.getMessage());
         if (refusal.error() == ErrorCode.SECURITY_DISABLED) {
             answer.put("accepts", List.of());
         } else if (refusal.error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
-            visitors.logOut(exchange);
+            visitors.logOut(call);
             answer.put("accepts", visitors.accepted());
             // After Basic, a browser shows its own dialog, which would hide the form of the page.
-            boolean hasForm = exchange.getRequestHeaders().containsKey(Visitors.SESSION);
-            exchange.getResponseHeaders()
-                    .set("WWW-Authenticate", hasForm ? "Bearer" : "Basic realm=\"Barnabas\", charset=\"UTF-8\"");
+            boolean hasForm = call.header(Visitors.SESSION) != null;
+            return json(status(refusal.error()), answer)
+                    .with("WWW-Authenticate", hasForm ? "Bearer" : "Basic realm=\"Barnabas\", charset=\"UTF-8\"");
         }
-        json(exchange, status(refusal.error()), answer);
+        return json(status(refusal.error()), answer);
     }
 
     private static int status(ErrorCode error) {
@@ -245,38 +221,14 @@ public final class WebPage implements HttpHandler {
         };
     }
 
-    private static void error(HttpExchange exchange, int status, String sentence) throws IOException {
-        var answer = new LinkedHashMap<String, Object>();
-        answer.put("error", sentence);
-        json(exchange, status, answer);
+    private static HttpReply error(int status, String sentence) {
+        return json(status, Answer.of("error", sentence));
     }
 
-    private static void json(HttpExchange exchange, int status, Object value) throws IOException {
+    private static HttpReply json(int status, Object value) {
         var text = new StringBuilder();
         Json.write(value, text);
-        exchange.getResponseHeaders().set("Cache-Control", "no-store");
-        send(exchange, status, JSON, ByteBuffer.wrap(text.toString().getBytes(UTF_8)));
-    }
-
-    private static void send(HttpExchange exchange, int status, String type, ByteBuffer body) throws IOException {
-        var headers = exchange.getResponseHeaders();
-        headers.set("Content-Type", type);
-        headers.set(
-                "Content-Security-Policy",
-                "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
-                        + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
-        headers.set("X-Content-Type-Options", "nosniff");
-        headers.set("Referrer-Policy", "no-referrer");
-        headers.set("Cross-Origin-Resource-Policy", "same-origin");
-        if (isHead(exchange) || !body.hasRemaining()) {
-            exchange.sendResponseHeaders(status, NO_BODY);
-            return;
-        }
-        exchange.sendResponseHeaders(status, body.remaining());
-        Channels.newChannel(exchange.getResponseBody()).write(body);
-    }
-
-    private static boolean isHead(HttpExchange exchange) {
-        return exchange.getRequestMethod().equals("HEAD");
+        return new HttpReply(status, JSON, ByteBuffer.wrap(text.toString().getBytes(UTF_8)))
+                .with("Cache-Control", "no-store");
     }
 }

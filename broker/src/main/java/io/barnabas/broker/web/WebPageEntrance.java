@@ -1,10 +1,11 @@
 package io.barnabas.broker.web;
 
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import io.barnabas.broker.groupview.GroupRoutes;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.http.HttpReply;
 import io.barnabas.broker.telemetry.AdminEndpoint;
 
 /**
@@ -14,7 +15,7 @@ import io.barnabas.broker.telemetry.AdminEndpoint;
 public final class WebPageEntrance implements AdminEndpoint.Pages {
     private final AdminEndpoint.Pages texts;
     private final Supplier<Site> site;
-    private HttpHandler page;
+    private WebPage page;
     private HostNames names;
 
     /** @param texts the text pages */
@@ -29,21 +30,21 @@ public final class WebPageEntrance implements AdminEndpoint.Pages {
     }
 
     @Override
-    public HttpHandler web(String path) {
+    public Function<HttpCall, HttpReply> web(String path) {
         boolean isOfPage = path.equals("/") || path.startsWith("/web/") || path.startsWith("/api/");
-        return isOfPage || (GroupRoutes.includes(path) && isSecured()) ? page() : null;
+        return isOfPage || (GroupRoutes.includes(path) && isSecured()) ? page()::answer : null;
     }
 
     @Override
-    public boolean isForeign(HttpExchange exchange) {
-        return names().isForeignToTexts(exchange);
+    public boolean isForeign(HttpCall call) {
+        return names().isForeignToTexts(call);
     }
 
     private boolean isSecured() {
         return site.get().access().isSecured();
     }
 
-    private synchronized HttpHandler page() {
+    private synchronized WebPage page() {
         if (page == null) {
             page = new WebPage(site.get());
         }

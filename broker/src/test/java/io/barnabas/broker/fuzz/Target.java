@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.network.GuardedListener;
 import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.security.sasl.mechanism.PlainServer;
@@ -180,6 +181,24 @@ enum Target {
             var token = base64.encodeToString("{\"alg\":\"none\"}".getBytes(UTF_8)) + "."
                     + base64.encodeToString(claims) + ".";
             return ("n,a=alice,\1auth=Bearer " + token + "\1key=value\1\1").getBytes(UTF_8);
+        }
+    },
+
+    /** The request line and the headers of a request to the admin port. */
+    HTTP {
+        @Override
+        void run(byte[] input) {
+            try {
+                assertNotNull(HttpCall.parse(text(input), null).uri().getPath());
+            } catch (IllegalArgumentException e) {
+                assertTrue(e.getMessage().endsWith("."), e.getMessage());
+            }
+        }
+
+        @Override
+        List<byte[]> seeds() {
+            return List.of(
+                    "POST /api/a%20b?c=d HTTP/1.1\r\nHost: [::1]:80\r\nContent-Length: 0\r\n\r\n".getBytes(UTF_8));
         }
     },
 

@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.testing.AdminPages;
+import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestBroker;
@@ -41,6 +42,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jose4j.base64url.Base64Url;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -359,6 +361,54 @@ class SecuredPageIT {
         assertEquals(403, statusOfTopics(dir, keys));
         keys.put("admin.page.listener.name", "plaintext");
         assertEquals(200, statusOfTopics(dir, keys));
+    }
+
+    @Test
+    void theLogNamesOnlyUsersThatExist() throws Exception {
+        try (var log = CapturedLog.of(Visitors.class.getName())) {
+            assertEquals(401, getAs("typed-password:x", "/api/topics").statusCode());
+            assertEquals(401, getAs("alice:wrong", "/api/topics").statusCode());
+            assertEquals(2, log.lines("Failed authentication").size());
+            assertEquals(List.of(), log.lines("typed-password"));
+            assertEquals(1, log.lines("the user alice").size());
+        }
+    }
+
+    @Test
+    void unsignedTokensCountOnlyForLocalVisitors(@TempDir Path dir) throws Exception {
+        var keys = Map.of(
+                "listeners", "PLAINTEXT://127.0.0.1:0,LOCAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,LOCAL:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "sasl.enabled.mechanisms", "OAUTHBEARER",
+                "admin.listeners", AdminPages.ANY_PORT);
+        var token = "Bearer " + Base64Url.encodeUtf8ByteRepresentation("{\"alg\":\"none\"}") + "."
+                + Base64Url.encodeUtf8ByteRepresentation("{\"sub\":\"admin\",\"exp\":9999999999}") + ".";
+        var proxy = "X-Forwarded-For";
+        try (var own = new AdminPages()) {
+            var node = TestBroker.start(dir, keys);
+            try (node) {
+                own.await("/readyz", 200);
+                var topics = own.url() + "/api/topics";
+                var login = own.url() + "/api/login";
+                assertEquals(200, send("GET", topics, "Authorization", token).statusCode());
+                var refusal = send("GET", topics, "Authorization", token, proxy, "192.0.2.7");
+                assertEquals(403, refusal.statusCode());
+                assertTrue(refusal.body().contains("admin.page.listener.name"), refusal.body());
+                assertEquals(
+                        403,
+                        send("POST", login, "Authorization", token, Visitors.SESSION, "none", proxy, "192.0.2.7")
+                                .statusCode());
+
+                var session = send("POST", login, "Authorization", token, Visitors.SESSION, "none")
+                        .body()
+                        .replaceAll(".*:\"|\"}", "");
+                assertEquals(200, send("GET", topics, Visitors.SESSION, session).statusCode());
+                assertEquals(
+                        403,
+                        send("GET", topics, Visitors.SESSION, session, proxy, "192.0.2.7")
+                                .statusCode());
+            }
+        }
     }
 
     private static int statusOfTopics(Path dir, Map<String, String> keys) throws Exception {

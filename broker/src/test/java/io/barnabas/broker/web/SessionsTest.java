@@ -2,6 +2,7 @@ package io.barnabas.broker.web;
 
 import java.util.Optional;
 
+import org.jose4j.base64url.Base64Url;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,6 +38,29 @@ class SessionsTest {
         }
         assertTrue(sessions.use(used).isPresent());
         assertFalse(sessions.use(unused).isPresent());
+    }
+
+    @Test
+    void aUserWithManyLoginsEndsOnlyItsOwnSessions() {
+        var ofAlice = sessions.begin(LOGIN);
+        var ofCarol = sessions.begin(byToken("carol", 0));
+        for (int i = 0; i < 2 * Sessions.MAX_SESSIONS; i++) {
+            sessions.begin(new Sessions.Login(new Credentials("bob", "secret"), "PLAIN"));
+            sessions.begin(byToken("dave", i));
+        }
+        assertTrue(sessions.use(ofAlice).isPresent());
+        assertTrue(sessions.use(ofCarol).isPresent());
+    }
+
+    private static Sessions.Login byToken(String subject, int number) {
+        var claims = Base64Url.encodeUtf8ByteRepresentation("{\"sub\":\"" + subject + "\",\"jti\":" + number + "}");
+        return new Sessions.Login(new Credentials(null, "header." + claims + ".signature"), PageListener.BY_TOKEN);
+    }
+
+    @Test
+    void aTokenWithoutASubjectHasAHolderToo() {
+        assertEquals("", new Credentials(null, "opaque").holder());
+        assertEquals("", new Credentials(null, "a.!.c").holder());
     }
 
     @Test

@@ -61,6 +61,11 @@ public final class OAuthServer implements ServerMechanism {
         return new OAuthServer(new UnsignedTokenCheck(jaas), clock);
     }
 
+    /** Whether OAUTHBEARER with these settings lets anybody be anybody. */
+    public static boolean believesUnsignedTokens(SecuritySettings listenerSettings) {
+        return !wantsSignatures(listenerSettings.ofMechanism(NAME));
+    }
+
     /** Without the handler's class, Kafka ignores the keys and believes unsigned tokens. Nobody can want that. */
     private static boolean wantsSignatures(SecuritySettings settings) {
         if (settings.specificText(HANDLER).isEmpty()) {
@@ -76,7 +81,8 @@ public final class OAuthServer implements ServerMechanism {
                 .isEmpty();
     }
 
-    private static boolean isLoopback(String host) {
+    /** Whether a listener on this host can only be reached from its own machine. */
+    public static boolean isLoopback(String host) {
         try {
             return !host.isEmpty() && InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException e) {

@@ -1,0 +1,91 @@
+package io.barnabas.broker.http;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * A request to the admin port. Its body, if it has one, is never read.
+ *
+ * @param protocol {@code HTTP/1.0} or {@code HTTP/1.1}
+ * @param headers the first value of each, by a name in any case
+ */
+public record HttpCall(InetSocketAddress from, String method, URI uri, String protocol, Map<String, String> headers) {
+    static final int MAX_HEADERS = 200;
+
+    private static final String TOKEN = "[-!#$%&'*+.^_`|~0-9A-Za-z]++";
+    private static final Pattern REQUEST_LINE = Pattern.compile("(" + TOKEN + ") ([^\\x00-\\x20]++) (HTTP/1\\.[01])");
+    private static final Pattern HEADER = Pattern.compile("(" + TOKEN + "):([^\\x00\\r]*+)");
+    private static final Pattern LINE_END = Pattern.compile("\r?\n");
+
+    /**
+     * Reads the request line and the headers (RFC 9112).
+     *
+     * @throws IllegalArgumentException with a sentence for the client, which quotes nothing
+     */
+    public static HttpCall parse(String head, InetSocketAddress from) {
+        var lines = LINE_END.split(head.strip(), MAX_HEADERS + 2);
+        var first = REQUEST_LINE.matcher(lines[0]);
+        if (!first.matches()) {
+            throw new IllegalArgumentException("This port expects HTTP/1.1.");
+        }
+        if (lines.length > MAX_HEADERS + 1) {
+            throw new IllegalArgumentException("A request may have at most " + MAX_HEADERS + " headers.");
+        }
+        var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+        for (int i = 1; i < lines.length; i++) {
+            var header = HEADER.matcher(lines[i]);
+            if (!header.matches()) {
+                throw new IllegalArgumentException("A header is malformed.");
+            }
+            var value = header.group(2).strip();
+            var earlier = headers.putIfAbsent(header.group(1), value);
+            // A proxy may believe the other one, and the body would then pass for a request.
+            if (earlier != null && !earlier.equals(value) && header.group(1).equalsIgnoreCase("Content-Length")) {
+                throw new IllegalArgumentException("The request has two lengths.");
+            }
+        }
+        return new HttpCall(from, first.group(1), uriOf(first.group(2)), first.group(3), headers);
+    }
+
+    private static URI uriOf(String target) {
+        try {
+            var uri = new URI(target);
+            if (uri.getPath() != null) {
+                return uri;
+            }
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException("The URL is malformed.", e);
+        }
+        throw new IllegalArgumentException("The URL has no path.");
+    }
+
+    /** Null if the request has no such header. */
+    public String header(String name) {
+        return headers.get(name);
+    }
+
+    public boolean isHead() {
+        return method.equals("HEAD");
+    }
+
+    /** Whether another request may follow on the connection. None does after a body. */
+    boolean keepsConnection() {
+        return protocol.equals("HTTP/1.1")
+                && !headers.getOrDefault("Connection", "")
+                        .toLowerCase(Locale.ROOT)
+                        .contains("close")
+                && headers.getOrDefault("Content-Length", "0").equals("0")
+                && !headers.containsKey("Transfer-Encoding");
+    }
+
+    /** The headers may have passwords. */
+    @Override
+    public String toString() {
+        return method + " " + uri.getRawPath();
+    }
+}
