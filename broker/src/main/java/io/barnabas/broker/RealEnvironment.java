@@ -65,13 +65,16 @@ final class RealEnvironment implements BrokerEnvironment {
     RealEnvironment(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry, NodeSecurity security) {
         this.telemetry = telemetry;
         this.limits = limits;
-        threadCounts = ThreadCounts.of(config, Runtime.getRuntime().availableProcessors());
+        threadCounts = ThreadCounts.of(
+                config,
+                Runtime.getRuntime().availableProcessors(),
+                Runtime.getRuntime().maxMemory());
         LOG.info(
                 "Network threads: {}. Threads for each log directory: up to {} that write, and as many that read",
                 threadCounts.network(),
                 threadCounts.disk());
         readThreads = diskThreads("read");
-        ioThreads = new IoThreads("io", threadCounts.network());
+        ioThreads = new IoThreads("io", threadCounts.network(), limits);
         probe = new LoopProbe(ioThreads);
         limits.interBrokerListener(
                 config.interBrokerListenerName(), config.brokerListeners().size() == 1);

@@ -1,8 +1,10 @@
 package io.barnabas.broker.clientmetrics;
 
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
 
+import io.barnabas.broker.pool.EvictingPool;
+import io.barnabas.broker.pool.PoolSizes;
 import io.barnabas.protocol.Uuid;
 
 /**
@@ -10,30 +12,34 @@ import io.barnabas.protocol.Uuid;
  * thread.
  */
 final class ClientInstances {
-    static final int MAX_INSTANCES = 16_384;
+    static final int MAX_INSTANCES = PoolSizes.tableEntries(16_384);
 
-    /** The one that was used least recently is first. */
-    private final Map<Uuid, ClientInstance> byId = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Uuid, ClientInstance> byId = new HashMap<>();
+    /** The principal with most instances loses the one that was used least recently. */
+    private final EvictingPool<Uuid> holders = new EvictingPool<>(MAX_INSTANCES);
 
     /** Returns null if the client is unknown or was silent for too long. */
     synchronized ClientInstance find(Uuid id, long now) {
+        holders.touch(id);
         var known = byId.get(id);
         return known == null || known.isExpired(now) ? null : known;
     }
 
-    synchronized void put(Uuid id, ClientInstance instance) {
+    synchronized void put(String principal, Uuid id, ClientInstance instance) {
         byId.put(id, instance);
-        if (byId.size() > MAX_INSTANCES) {
-            byId.remove(byId.keySet().iterator().next());
-        }
+        holders.takeOrReplace(principal, id, 1).forEach(byId::remove);
     }
 
     synchronized void forget(Uuid id) {
         byId.remove(id);
+        holders.remove(id);
     }
 
     synchronized int count(long now) {
-        byId.values().removeIf(instance -> instance.isExpired(now));
+        byId.keySet().stream()
+                .filter(id -> byId.get(id).isExpired(now))
+                .toList()
+                .forEach(this::forget);
         return byId.size();
     }
 }

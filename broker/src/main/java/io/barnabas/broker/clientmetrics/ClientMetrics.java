@@ -148,7 +148,7 @@ public final class ClientMetrics {
             return known;
         }
         var fresh = new ClientInstance(id, current, current.of(ClientIdentity.of(id, context), clock::nanoTime), now);
-        instances.put(id, fresh);
+        instances.put(context.principal().text(), id, fresh);
         var connection = context.connection();
         connection.thread().execute(() -> connection.whenClosed(instances, () -> instances.forget(id)));
         return fresh;

@@ -6,7 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.network.peer.PeerSettings;
+import io.barnabas.broker.pool.PoolSizes;
+import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Greeter;
+import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -15,7 +18,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  * Decides whether a new connection may stay. One above {@code max.connections} or without a file descriptor is closed at
  * once, unless other nodes use its listener. Then its first request decides: a node stays, so that clients never keep
  * the cluster from electing and replicating. On a listener with TLS or SASL, a connection counts
- * only from its login on; until then it is a {@link Stranger}. Used on the connection's thread.
+ * only from its login on; until then it is a {@link Stranger}. At a limit, a user that has logged in takes the place of
+ * the oldest connection of the user that has most, if that has more than it would. Used on the connection's thread.
  */
 final class Admission extends ChannelInboundHandlerAdapter {
     /** The client ids of {@link PeerSettings}. They tell nodes from careless clients, and are no proof. */
@@ -24,6 +28,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     private static final long FIRST_REQUEST_MS = 5_000;
 
     private final ConnectionCount count;
+    private final Connection connection;
     private final ListenerRole role;
     private final boolean awaitsLogin;
     private final ClosingLog closings;
@@ -45,8 +50,15 @@ final class Admission extends ChannelInboundHandlerAdapter {
      * @param awaitsLogin whether somebody else calls {@link #count} when the client has logged in
      * @param whenNode runs if the connection turns out to come from another node
      */
-    Admission(ConnectionCount count, ListenerRole role, boolean awaitsLogin, ClosingLog closings, Runnable whenNode) {
+    Admission(
+            ConnectionCount count,
+            Connection connection,
+            ListenerRole role,
+            boolean awaitsLogin,
+            ClosingLog closings,
+            Runnable whenNode) {
         this.count = count;
+        this.connection = connection;
         this.role = role;
         this.awaitsLogin = awaitsLogin;
         this.closings = closings;
@@ -57,7 +69,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext context) {
         this.context = context;
         // A login is of no use if the connection will be refused after it.
-        boolean waits = awaitsLogin && (role != ListenerRole.CLIENTS || count.open() < count.max());
+        boolean waits = awaitsLogin && (role != ListenerRole.CLIENTS || count.mayHaveRoom());
         if (waits) {
             context.fireChannelActive();
         } else if (awaitsLogin) {
@@ -81,6 +93,9 @@ final class Admission extends ChannelInboundHandlerAdapter {
         } else if (!take(count.descriptors())) {
             excess = withoutDescriptor();
         }
+        if (connection.principal().proof() != Principal.Proof.NONE) {
+            countForUser(connection.principal().text());
+        }
         if (excess != null) {
             if (role == ListenerRole.CLIENTS) {
                 refuse();
@@ -91,11 +106,41 @@ final class Admission extends ChannelInboundHandlerAdapter {
         return true;
     }
 
+    private void countForUser(String principal) {
+        var other = excess == null ? null : count.ofUsers().evictFor(principal, 1);
+        if (other != null) {
+            other.makeRoom(excess);
+            excess = null;
+            if (descriptor == null) {
+                descriptor = count.descriptors();
+                descriptor.takeInAdvance();
+            }
+        }
+        if (excess == null) {
+            count.ofUsers().take(principal, this, 1);
+        }
+    }
+
+    /** Any thread. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the close.
+    private void makeRoom(String limit) {
+        closings.closing(
+                context.channel().remoteAddress(),
+                "its user has most connections, another user needs one, and " + limit);
+        if (!context.channel().eventLoop().isShuttingDown()) {
+            context.channel().close();
+        }
+    }
+
     private String tooMany() {
         return "max.connections=" + count.max() + " is reached";
     }
 
     private String withoutDescriptor() {
+        if (count.descriptors().limit() == PoolSizes.connections()) {
+            return PoolSizes.connections()
+                    + " are open, and the heap has no room for more. Raise -Xmx in KAFKA_HEAP_OPTS";
+        }
         return count.descriptors().limit()
                 + " are open, and the remaining file descriptors are reserved for files and for other nodes. Raise the"
                 + " limit of open files: `ulimit -n`, or LimitNOFILE of a systemd unit";
@@ -140,6 +185,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
             return false;
         }
         if (isNode) {
+            count.ofUsers().remove(this);
             if (excess != null) {
                 endWait();
                 excess = take(count.descriptors()) || take(count.reserve()) ? null : withoutDescriptor();
@@ -173,6 +219,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
         endWait();
         if (counted) {
             counted = false;
+            count.ofUsers().remove(this);
             count.closed();
         }
         if (descriptor != null) {

@@ -4,6 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.barnabas.broker.pool.EvictingPool;
+
 /**
  * The connections to the listeners of a broker, or to those of a controller, and the limits of their number. {@link
  * Admission} applies them. Any thread.
@@ -16,6 +18,9 @@ final class ConnectionCount {
     private final AtomicInteger open = new AtomicInteger();
     /** Connections above a limit that have not said yet whether they come from a node; the oldest first. */
     private final Set<Admission> undecided = new LinkedHashSet<>();
+
+    /** The connections of clients that have logged in. Those of other nodes never make room. */
+    private final EvictingPool<Admission> ofUsers = new EvictingPool<>(Long.MAX_VALUE);
 
     private volatile int max;
 
@@ -41,6 +46,15 @@ final class ConnectionCount {
     /** Descriptors for connections from other nodes, when clients have taken all others. */
     Slots reserve() {
         return reserve;
+    }
+
+    EvictingPool<Admission> ofUsers() {
+        return ofUsers;
+    }
+
+    /** Whether a client that logs in now may be allowed to stay. */
+    boolean mayHaveRoom() {
+        return open() < max || ofUsers.mostHeld() > 1;
     }
 
     int open() {

@@ -2,8 +2,10 @@ package io.barnabas.broker.network;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.pool.PoolSizes;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -28,6 +30,7 @@ public final class ConnectionLimits {
     private final Map<String, Strangers> strangers = new ConcurrentHashMap<>();
 
     private final int mostStrangers;
+    private final IntFunction<NodeMemory.AllocatorSize> allocatorSizes;
     /** Null if there is none, or if these are the limits of a controller. */
     private volatile String interBrokerListener;
 
@@ -54,6 +57,7 @@ public final class ConnectionLimits {
         closings = new ClosingLog(nanoTime);
         count = new ConnectionCount(maxConnections, new Slots());
         var memory = NodeMemory.divide(directBytes, requestMaxBytes, closings, nanoTime);
+        allocatorSizes = threads -> NodeMemory.allocator(directBytes, requestMaxBytes, threads);
         ofClients = memory.clients();
         ofNodes = memory.brokers();
         controller = new ConnectionLimits(this, memory.controller());
@@ -62,6 +66,7 @@ public final class ConnectionLimits {
     private ConnectionLimits(ConnectionLimits broker, ConnectionMemory memory) {
         nanoTime = broker.nanoTime;
         mostStrangers = broker.mostStrangers;
+        allocatorSizes = broker.allocatorSizes;
         closings = broker.closings;
         count = new ConnectionCount(broker.count.max(), broker.count.descriptors());
         ofClients = memory;
@@ -90,9 +95,12 @@ public final class ConnectionLimits {
         controller.count.max(max);
     }
 
-    /** Sets the number of connections for which there are file descriptors, besides those reserved for other nodes. */
+    /**
+     * Sets the number of connections for which there are file descriptors, besides those reserved for other nodes. A
+     * small heap lowers it.
+     */
     public void connectionsByDescriptors(int descriptors) {
-        count.descriptors().limit(descriptors);
+        count.descriptors().limit(Math.min(descriptors, PoolSizes.connections()));
         count.reserve().limit(Descriptors.forNodes());
         controller.count.reserve().limit(Descriptors.forNodes());
     }
@@ -111,6 +119,10 @@ public final class ConnectionLimits {
 
     public LongSupplier nanoTime() {
         return nanoTime;
+    }
+
+    NodeMemory.AllocatorSize allocatorSize(int threads) {
+        return allocatorSizes.apply(threads);
     }
 
     ClosingLog closings() {

@@ -11,7 +11,7 @@ import io.netty.channel.Channel;
  * Sets up new connections: creates the channel handlers that let clients log in, decode requests, call their handlers
  * and send the responses.
  *
- * @param requestThreads run the handlers of requests that may take long
+ * @param requests runs the handlers of requests that may take long
  * @param registry the handlers of the supported APIs
  * @param logins runs the steps of handshakes and logins
  */
@@ -19,7 +19,7 @@ record ConnectionPipeline(
         NetworkSettings settings,
         ConnectionLimits limits,
         Guards guards,
-        Executor requestThreads,
+        RequestQueue requests,
         HandlerRegistry registry,
         FailureLog failures,
         RequestCounts counts,
@@ -28,8 +28,10 @@ record ConnectionPipeline(
     void addTo(Channel channel, Connection connection) {
         var closings = limits.closings();
         var secured = guards.logins().ofListener(connection.listenerName());
-        var loginThread = secured == null ? requestThreads : logins.of(channel, connection);
-        var responses = new ResponseSequencer(failures, counts, requestThreads, limits, guards.quotas(), channel);
+        Executor loginThread = secured == null
+                ? step -> requests.add(connection.principal().text(), step)
+                : logins.of(channel, connection);
+        var responses = new ResponseSequencer(failures, counts, requests, limits, guards.quotas(), channel, connection);
         var gate = secured == null || !secured.protocol().usesSasl()
                 ? null
                 : new LoginGate(secured, registry, connection, loginThread, closings, responses);
@@ -39,12 +41,13 @@ record ConnectionPipeline(
                 gate == null ? responses::takesMore : () -> gate.takesMore() && responses.takesMore(),
                 closings);
         var role = limits.roleOf(connection.listenerName());
-        var admission = new Admission(limits.count(), role, secured != null, closings, () -> {
+        var admission = new Admission(limits.count(), connection, role, secured != null, closings, () -> {
             frames.use(limits.ofNodes().frames());
             responses.use(limits.ofNodes());
             Cork.addTo(channel);
         });
         responses.source(frames);
+        frames.ownedBy(connection);
 
         var pipeline = channel.pipeline();
         AddressGate.addTo(channel, connection, guards.quotas(), limits);

@@ -21,12 +21,13 @@ final class Exchange {
 
     private final Request request;
     private final MessageMemory heap;
+    private final Runnable whenEvicted;
     private final int requestBytes;
     private final long sinceNs;
     private ApiMessage message;
     private boolean released;
-    /** How much of {@link #heap} the message uses. */
-    private long heapBytes;
+    /** What the message uses of {@link #heap}; null for nothing. */
+    private MessageMemory.Lease lease;
 
     private boolean abandoned;
 
@@ -35,6 +36,9 @@ final class Exchange {
 
     /** Null while the node has no quotas. */
     Charge charge;
+
+    /** Its place in the {@link RequestQueue}; null if it never had one. */
+    Runnable queued;
 
     WireWriter encoded;
     Throwable failure;
@@ -46,9 +50,11 @@ final class Exchange {
 
     /**
      * @param heap the memory for the messages of all requests in progress
+     * @param whenEvicted closes the connection, because another principal needs the memory. Any thread
      * @param nowNs when the request arrived
      */
-    Exchange(Request request, MessageMemory heap, long nowNs) {
+    Exchange(Request request, MessageMemory heap, Runnable whenEvicted, long nowNs) {
+        this.whenEvicted = whenEvicted;
         this.heap = heap;
         this.sinceNs = nowNs;
         this.request = request;
@@ -105,9 +111,10 @@ final class Exchange {
     private synchronized void takeHeap(long bytes) {
         if (abandoned) {
             message = null;
-        } else if (heap.take(bytes)) {
-            heapBytes = bytes;
-        } else {
+            return;
+        }
+        lease = heap.take(context().principal().text(), bytes, whenEvicted);
+        if (lease == null) {
             throw new MalformedMessageException(context().describe() + " needs " + bytes
                     + " bytes of memory, but the limit for all such requests in progress is "
                     + heap.mostBytes(bytes) + ". Raise -Xmx in KAFKA_HEAP_OPTS if this happens often");
@@ -121,8 +128,10 @@ final class Exchange {
     synchronized void abandon() {
         abandoned = true;
         message = null;
-        heap.give(heapBytes);
-        heapBytes = 0;
+        if (lease != null) {
+            lease.give();
+            lease = null;
+        }
     }
 
     /** The response for a failed request; null if the connection is closed instead. */
@@ -170,7 +179,7 @@ final class Exchange {
     /** Called when the response was sent or dropped. */
     void release() {
         releaseBytes();
-        if (heapBytes > 0) {
+        if (lease != null) {
             abandon();
         }
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
+import io.barnabas.broker.request.Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,6 +45,11 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     private final Closings closings;
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
     private RequestMemory memory;
+    /** Null on a connection to another node. */
+    private Connection client;
+    /** The part of {@link #waiting} that {@link UnreadBuffers} counts. */
+    private long unreadBytes;
+
     private ChannelHandlerContext context;
     private boolean resumePosted;
     private boolean decoding;
@@ -90,7 +96,13 @@ public final class FrameDecoder extends ChannelDuplexHandler {
 
     /** Takes the memory for further frames from somewhere else. */
     void use(RequestMemory other) {
+        countUnread(0);
         memory = other;
+    }
+
+    /** Names the client whose principal the memory is counted for. */
+    void ownedBy(Connection connection) {
+        client = connection;
     }
 
     /** Applies the rules for a client that has not logged in. */
@@ -107,6 +119,11 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     /** Whether a frame that begins now may have to wait, or must not take much memory. */
     boolean isShortOfMemory() {
         return ofStranger != null || memory.isScarce();
+    }
+
+    /** Whether the next read must use a small buffer, because the connection may keep it for long. */
+    boolean readsLittle() {
+        return isShortOfMemory() || memory.unread().isFull();
     }
 
     @Override
@@ -174,6 +191,22 @@ public final class FrameDecoder extends ChannelDuplexHandler {
             }
         } finally {
             decoding = false;
+            countUnread(waiting.isEmpty() ? 0 : waitingCapacity());
+        }
+    }
+
+    private long waitingCapacity() {
+        long bytes = 0;
+        for (var buffer : waiting) {
+            bytes += buffer.capacity();
+        }
+        return bytes > UNCOUNTED_BYTES ? bytes : 0;
+    }
+
+    private void countUnread(long bytes) {
+        if (bytes != unreadBytes) {
+            memory.unread().add(bytes - unreadBytes);
+            unreadBytes = bytes;
         }
     }
 
@@ -238,7 +271,10 @@ public final class FrameDecoder extends ChannelDuplexHandler {
             }
         }
         if (whole == null) {
-            whole = frameBytes <= UNCOUNTED_BYTES ? Reservation.NONE : memory.whole(frameBytes, this::granted);
+            var principal = client == null ? "" : client.principal().text();
+            whole = frameBytes <= UNCOUNTED_BYTES
+                    ? Reservation.NONE
+                    : memory.whole(principal, frameBytes, this::granted);
         }
         // The rest of a frame that is complete when the client disconnects takes its memory already.
         if (!whole.isGranted() && !(disconnected && hasArrived())) {
@@ -344,6 +380,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     public void handlerRemoved(ChannelHandlerContext context) {
         waiting.forEach(ByteBuf::release);
         waiting.clear();
+        countUnread(0);
         if (gathered != null) {
             gathered.release();
             gathered = null;

@@ -20,16 +20,16 @@ public final class FrameReads implements RecvByteBufAllocator {
 
     private final RecvByteBufAllocator others = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_A_TURN);
     private final Supplier<ByteBuf> targets;
-    private final BooleanSupplier isShortOfMemory;
+    private final BooleanSupplier readsLittle;
     private final boolean endsWithFrame;
 
     public FrameReads(FrameDecoder frames) {
-        this(frames::target, frames::isShortOfMemory, false);
+        this(frames::target, frames::readsLittle, false);
     }
 
-    private FrameReads(Supplier<ByteBuf> targets, BooleanSupplier isShortOfMemory, boolean endsWithFrame) {
+    private FrameReads(Supplier<ByteBuf> targets, BooleanSupplier readsLittle, boolean endsWithFrame) {
         this.targets = targets;
-        this.isShortOfMemory = isShortOfMemory;
+        this.readsLittle = readsLittle;
         this.endsWithFrame = endsWithFrame;
     }
 
@@ -38,12 +38,12 @@ public final class FrameReads implements RecvByteBufAllocator {
      * then ends the turn, because the next one would find nothing. If there is more, the next turn reads it.
      */
     public static FrameReads ofResponses(FrameDecoder frames) {
-        return new FrameReads(frames::target, frames::isShortOfMemory, true);
+        return new FrameReads(frames::target, frames::readsLittle, true);
     }
 
     /** For a connection with TLS, whose bytes must be decrypted before they go into a frame. */
-    static FrameReads ofCiphertext(BooleanSupplier isShortOfMemory) {
-        return new FrameReads(() -> null, isShortOfMemory, false);
+    static FrameReads ofCiphertext(BooleanSupplier readsLittle) {
+        return new FrameReads(() -> null, readsLittle, false);
     }
 
     @Override
@@ -68,7 +68,7 @@ public final class FrameReads implements RecvByteBufAllocator {
                 return target.retain();
             }
             // A connection that must wait for memory keeps this buffer, and there may be thousands of them.
-            return isShortOfMemory.getAsBoolean()
+            return readsLittle.getAsBoolean()
                     ? allocator.ioBuffer(FrameDecoder.UNCOUNTED_BYTES)
                     : others.allocate(allocator);
         }

@@ -43,8 +43,21 @@ public final class IoThreads implements Jobs, AutoCloseable {
     private final ByteBufAllocator buffers;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-    /** @param name prefix of the thread names; a hyphen and a number follow */
+    /**
+     * For so few threads that each can have an arena of the allocator.
+     *
+     * @param name prefix of the thread names; a hyphen and a number follow
+     */
     public IoThreads(String name, int count) {
+        this(name, count, new NodeMemory.AllocatorSize(count, PooledByteBufAllocator.defaultSmallCacheSize()));
+    }
+
+    /** For any number of threads, whose allocator must fit into the direct memory that the limits leave. */
+    public IoThreads(String name, int count, ConnectionLimits limits) {
+        this(name, count, limits.allocatorSize(count));
+    }
+
+    private IoThreads(String name, int count, NodeMemory.AllocatorSize allocator) {
         if (!epoll && System.getProperty("os.name").equals("Linux")) {
             LOG.warn(
                     "The broker needs more CPU for its connections than usual. {}",
@@ -57,7 +70,7 @@ public final class IoThreads implements Jobs, AutoCloseable {
             threads.add(thread);
             return thread;
         };
-        buffers = pooled(count);
+        buffers = pooled(allocator);
         watch = new StallWatch(name);
         group = new Loops(count, factory, handlers, watch);
         // Start the threads now, and not with the first client.
@@ -92,15 +105,15 @@ public final class IoThreads implements Jobs, AutoCloseable {
      * Creates an allocator that keeps the memory of released buffers. The JVM fills new memory with zeros, and Netty's
      * adaptive allocator allocates new memory all the time (7 to 12 % of the CPU of a broker under produce load).
      */
-    private static ByteBufAllocator pooled(int arenas) {
+    private static ByteBufAllocator pooled(NodeMemory.AllocatorSize size) {
         return new PooledByteBufAllocator(
                 true,
                 0,
-                arenas,
+                size.arenas(),
                 PooledByteBufAllocator.defaultPageSize(),
                 PooledByteBufAllocator.defaultMaxOrder(),
-                PooledByteBufAllocator.defaultSmallCacheSize(),
-                PooledByteBufAllocator.defaultNormalCacheSize(),
+                size.cacheRows(),
+                Math.min(size.cacheRows() / 4, PooledByteBufAllocator.defaultNormalCacheSize()),
                 false);
     }
 

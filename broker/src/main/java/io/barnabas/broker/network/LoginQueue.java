@@ -1,12 +1,12 @@
 package io.barnabas.broker.network;
 
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
+import io.barnabas.broker.pool.AddressGroups;
 import io.barnabas.broker.request.Connection;
 import io.netty.channel.Channel;
 
@@ -19,7 +19,7 @@ final class LoginQueue {
     private final Executor threads;
     private final Set<Turn> ofKnown = new LinkedHashSet<>();
     /** By listener and network. Whose turn is next comes first, and nothing in here is empty. */
-    private final Map<String, Map<ByteBuffer, Set<Turn>>> ofStrangers = new LinkedHashMap<>();
+    private final Map<String, Map<String, Set<Turn>>> ofStrangers = new LinkedHashMap<>();
 
     private boolean running;
 
@@ -30,7 +30,7 @@ final class LoginQueue {
     /** Takes the steps of one connection. They are dropped when it closes, so the queue is as bounded as connections. */
     @SuppressWarnings("FutureReturnValueIgnored") // It is the same future.
     Executor of(Channel channel, Connection connection) {
-        var source = new Source(connection.listenerName(), Strangers.networkOf(connection.clientAddress()));
+        var source = new Source(connection.listenerName(), AddressGroups.of(connection.clientAddress()));
         channel.closeFuture().addListener(closed -> drop(source));
         return step -> {
             boolean isStranger = channel.pipeline().get(Stranger.class) != null;
@@ -119,10 +119,10 @@ final class LoginQueue {
     /** One connection. */
     private static final class Source {
         final String listener;
-        final ByteBuffer network;
+        final String network;
         final Set<Turn> waiting = new LinkedHashSet<>(2);
 
-        Source(String listener, ByteBuffer network) {
+        Source(String listener, String network) {
             this.listener = listener;
             this.network = network;
         }

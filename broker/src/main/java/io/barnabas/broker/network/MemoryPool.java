@@ -1,15 +1,15 @@
 package io.barnabas.broker.network;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A number of bytes that connections reserve. Those that must wait are served in order. Any thread. */
+import io.barnabas.broker.pool.FairQueue;
+
+/** A number of bytes that connections reserve. Of those that must wait, the principals take turns. Any thread. */
 final class MemoryPool {
     private final long capacityBytes;
-    private final Set<Waiter> waiters = new LinkedHashSet<>();
+    private final FairQueue<Waiter> waiters = new FairQueue<>();
     private final List<Runnable> borrowers = new CopyOnWriteArrayList<>();
     private volatile long usedBytes;
     private volatile boolean scarce;
@@ -17,6 +17,8 @@ final class MemoryPool {
     /** Waits for bytes, perhaps in several pools. */
     interface Waiter {
         long bytes();
+
+        String principal();
 
         /** Offers the bytes, under the pool's lock. Returns false if they are not needed any more. */
         boolean accepts(MemoryPool pool);
@@ -64,11 +66,11 @@ final class MemoryPool {
     }
 
     void await(Waiter waiter) {
-        change(() -> waiters.add(waiter));
+        change(() -> waiters.add(waiter.principal(), waiter));
     }
 
     void forget(Waiter waiter) {
-        change(() -> waiters.remove(waiter));
+        change(() -> waiters.remove(waiter.principal(), waiter));
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Changes run under the lock.
@@ -83,8 +85,8 @@ final class MemoryPool {
             if (!scarce && waiters.isEmpty()) {
                 return;
             }
-            for (var line = waiters.iterator(); line.hasNext(); line.remove()) {
-                var next = line.next();
+            for (; !waiters.isEmpty(); waiters.poll()) {
+                var next = waiters.peek();
                 if (usedBytes + next.bytes() > capacityBytes) {
                     break;
                 }

@@ -103,7 +103,7 @@ public final class NetworkServer implements AutoCloseable {
                 settings,
                 limits,
                 guards,
-                requestThreads.executor(),
+                new RequestQueue(requestThreads.executor()),
                 registry,
                 failures,
                 new RequestCounts(telemetry),

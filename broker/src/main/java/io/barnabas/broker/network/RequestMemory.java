@@ -2,6 +2,8 @@ package io.barnabas.broker.network;
 
 import java.util.List;
 
+import io.barnabas.broker.pool.PoolShares;
+
 /**
  * The direct memory for frames that arrive in several parts. A frame counts until it is parsed. If it contains records,
  * it counts until they are stored and answered. Any thread.
@@ -11,12 +13,20 @@ import java.util.List;
  *
  * @param ordinary only for frames of ordinary size, so that a few huge ones leave room for them
  * @param large for all frames
+ * @param reserve for frames that would have to wait. A principal gets at most half of what is left of it, so one that
+ *     fills both pools with frames that it never completes does not stop the others
+ * @param unread what connections have read beyond the frames that they may pass on
  */
-public record RequestMemory(MemoryPool ordinary, MemoryPool large) {
+public record RequestMemory(MemoryPool ordinary, MemoryPool large, PoolShares reserve, UnreadBuffers unread) {
     /** Enough for a full request of a producer with Kafka's defaults. */
     private static final int MAX_ORDINARY_BYTES = 2 << 20;
     /** Up to this size, the allocator rounds a buffer up by at most a quarter. */
     private static final int MAX_POOLED_BYTES = 4 << 20;
+
+    /** For connections between nodes, which are few and have one principal. */
+    RequestMemory(MemoryPool ordinary, MemoryPool large) {
+        this(ordinary, large, new PoolShares(0, 0), new UnreadBuffers(Long.MAX_VALUE));
+    }
 
     /** The size of the largest frame that ever gets memory. */
     long maxFrameBytes() {
@@ -38,7 +48,7 @@ public record RequestMemory(MemoryPool ordinary, MemoryPool large) {
      *
      * @param whenGranted runs on any thread if the reservation had to wait
      */
-    public Reservation whole(int frameBytes, Runnable whenGranted) {
+    public Reservation whole(String principal, int frameBytes, Runnable whenGranted) {
         long bytes = Math.min(maxFrameBytes(), frameBytes + (frameBytes > MAX_POOLED_BYTES ? 0L : frameBytes / 4));
         boolean isOrdinary = bytes <= Math.min(MAX_ORDINARY_BYTES, ordinary.capacityBytes() / 2);
         if (isOrdinary && ordinary.tryTake(bytes, 0)) {
@@ -47,6 +57,9 @@ public record RequestMemory(MemoryPool ordinary, MemoryPool large) {
         if (large.tryTake(bytes, 0)) {
             return new Reservation(bytes, large);
         }
-        return Reservation.await(bytes, isOrdinary ? List.of(ordinary, large) : List.of(large), whenGranted);
+        if (reserve.tryTake(principal, bytes)) {
+            return Reservation.ofReserve(bytes, principal, reserve);
+        }
+        return Reservation.await(bytes, principal, isOrdinary ? List.of(ordinary, large) : List.of(large), whenGranted);
     }
 }

@@ -3,6 +3,8 @@ package io.barnabas.broker.network;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.barnabas.broker.pool.PoolShares;
+
 /** The memory for one frame. It may have to wait until one of several pools has room. Any thread. */
 public final class Reservation implements MemoryPool.Waiter {
     /** For a frame that is not counted. */
@@ -10,27 +12,41 @@ public final class Reservation implements MemoryPool.Waiter {
 
     private static final MemoryPool RELEASED = new MemoryPool(0);
 
+    /** Stands for the reserve of {@link RequestMemory}. */
+    private static final MemoryPool RESERVE = new MemoryPool(0);
+
     private final long bytes;
+    private final String principal;
     private final List<MemoryPool> awaited;
     private final Runnable whenGranted;
     /** Where the bytes come from; null while they are awaited. */
     private final AtomicReference<MemoryPool> pool;
+    /** Null unless the bytes come from there. */
+    private PoolShares reserve;
 
     /** @param from the pool in which the bytes were reserved */
     Reservation(long bytes, MemoryPool from) {
-        this(bytes, from, List.of(), null);
+        this(bytes, "", from, List.of(), null);
     }
 
-    private Reservation(long bytes, MemoryPool from, List<MemoryPool> awaited, Runnable whenGranted) {
+    private Reservation(long bytes, String principal, MemoryPool from, List<MemoryPool> awaited, Runnable whenGranted) {
         this.bytes = bytes;
+        this.principal = principal;
         this.pool = new AtomicReference<>(from);
         this.awaited = awaited;
         this.whenGranted = whenGranted;
     }
 
+    /** For bytes that the principal has taken from the reserve. */
+    static Reservation ofReserve(long bytes, String principal, PoolShares reserve) {
+        var reservation = new Reservation(bytes, principal, RESERVE, List.of(), null);
+        reservation.reserve = reserve;
+        return reservation;
+    }
+
     /** @param whenGranted runs on any thread, perhaps before this method returns */
-    static Reservation await(long bytes, List<MemoryPool> pools, Runnable whenGranted) {
-        var reservation = new Reservation(bytes, null, pools, whenGranted);
+    static Reservation await(long bytes, String principal, List<MemoryPool> pools, Runnable whenGranted) {
+        var reservation = new Reservation(bytes, principal, null, pools, whenGranted);
         pools.forEach(each -> each.await(reservation));
         if (reservation.isGranted()) {
             reservation.leaveLines();
@@ -45,6 +61,11 @@ public final class Reservation implements MemoryPool.Waiter {
     @Override
     public long bytes() {
         return bytes;
+    }
+
+    @Override
+    public String principal() {
+        return principal;
     }
 
     @Override
@@ -66,6 +87,8 @@ public final class Reservation implements MemoryPool.Waiter {
         var from = pool.getAndSet(RELEASED);
         if (from == null) {
             leaveLines();
+        } else if (from == RESERVE) {
+            reserve.add(principal, -bytes);
         } else if (from != RELEASED) {
             from.give(bytes);
         }

@@ -5,11 +5,11 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.quota.Quotas;
 import io.barnabas.broker.request.CloseConnection;
+import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -38,7 +38,9 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
 
     private final FailureLog failures;
     private final RequestCounts counts;
-    private final Executor requestThreads;
+    private final RequestQueue requests;
+    private final Connection connection;
+    private final Runnable whenEvicted = this::evict;
     private final ClosingLog closings;
     private final LongSupplier nanoTime;
     private final Quotas quotas;
@@ -65,15 +67,17 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     ResponseSequencer(
             FailureLog failures,
             RequestCounts counts,
-            Executor requestThreads,
+            RequestQueue requests,
             ConnectionLimits limits,
             Quotas quotas,
-            Channel channel) {
+            Channel channel,
+            Connection connection) {
         this.failures = failures;
         this.counts = counts;
         this.quotas = quotas;
-        this.requestThreads = requestThreads;
-        this.unsent = limits.ofClients().unsent().of(channel);
+        this.requests = requests;
+        this.connection = connection;
+        this.unsent = limits.ofClients().unsent().of(channel, connection);
         this.messages = limits.ofClients().messages();
         this.backlog = limits.ofClients().appends();
         this.closings = limits.closings();
@@ -90,7 +94,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         isNode = true;
         messages = memory.messages();
         backlog = memory.appends();
-        unsent = memory.unsent().of(context.channel());
+        unsent = memory.unsent().of(context.channel(), connection);
     }
 
     /** Runs a task once, when all requests so far are answered. The caller passes on no request until then. */
@@ -119,7 +123,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        var next = new Exchange((Request) message, messages, nanoTime.getAsLong());
+        var next = new Exchange((Request) message, messages, whenEvicted, nanoTime.getAsLong());
         var meter = quotas.clients();
         if (meter != null && throttle == null) {
             throttle = new Throttle(
@@ -135,6 +139,17 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             begin(next);
         } else {
             waiting = next;
+        }
+    }
+
+    /** Any thread. */
+    private void evict() {
+        closings.closing(
+                context.channel().remoteAddress(),
+                "the requests in progress of its user take most of their memory, and another user needs some. Raise"
+                        + " -Xmx in KAFKA_HEAP_OPTS if this happens often");
+        if (!context.channel().eventLoop().isShuttingDown()) {
+            context.channel().close();
         }
     }
 
@@ -171,7 +186,8 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             exchange.charge = throttle.begins(exchange);
         }
         if (exchange.leavesConnectionThread()) {
-            requestThreads.execute(() -> handle(exchange));
+            exchange.queued = () -> handle(exchange);
+            requests.add(connection.principal().text(), exchange.queued);
         } else {
             handle(exchange);
         }
@@ -340,6 +356,13 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             throttle.end();
         }
         unanswered.forEach(Exchange::abandon);
+        var last = unanswered.peekLast();
+        if (last != null
+                && last.queued != null
+                && !last.overlaps()
+                && requests.dropIfCrowded(connection.principal().text(), last.queued)) {
+            finish(last);
+        }
         unsent.closed();
         context.fireChannelInactive();
     }

@@ -23,6 +23,11 @@ final class Slots {
         return true;
     }
 
+    /** Takes one beyond the limit, in place of one that is about to be given back. */
+    void takeInAdvance() {
+        taken.incrementAndGet();
+    }
+
     void give() {
         taken.decrementAndGet();
     }

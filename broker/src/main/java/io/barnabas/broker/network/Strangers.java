@@ -1,8 +1,6 @@
 package io.barnabas.broker.network;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+
+import io.barnabas.broker.pool.AddressGroups;
 
 /**
  * The connections of one listener that have not logged in yet, and the limits of their number and their bytes. At a
@@ -26,13 +26,12 @@ final class Strangers {
     static final int FREE_BYTES = FrameDecoder.UNCOUNTED_BYTES;
 
     private static final int WITHOUT_DESCRIPTOR = 16;
-    private static final int IPV6_NETWORK_BYTES = 8;
 
     private final int most;
     private final long mostBytes;
     private final Slots descriptors;
     private final Map<Stranger, Crowd> all = new HashMap<>();
-    private final Map<ByteBuffer, Crowd> byNetwork = new HashMap<>();
+    private final Map<String, Crowd> byNetwork = new HashMap<>();
     /** The largest comes first, and of equal ones the oldest. */
     private final TreeSet<Crowd> crowds = new TreeSet<>(
             Comparator.<Crowd>comparingInt(crowd -> -crowd.members.size()).thenComparingLong(crowd -> crowd.number));
@@ -46,7 +45,7 @@ final class Strangers {
 
     /** The strangers from one address, or from one network of IPv6, in which a machine can choose its addresses. */
     private static final class Crowd {
-        final ByteBuffer network;
+        final String network;
         final long number;
         /** The oldest comes first. */
         final Set<Stranger> members = new LinkedHashSet<>(2);
@@ -55,7 +54,7 @@ final class Strangers {
 
         long bytes;
 
-        Crowd(ByteBuffer network, long number) {
+        Crowd(String network, long number) {
             this.network = network;
             this.number = number;
         }
@@ -78,7 +77,7 @@ final class Strangers {
             oldest = crowds.first().members.iterator().next();
             remove(oldest);
         }
-        var crowd = byNetwork.computeIfAbsent(networkOf(address), network -> new Crowd(network, crowdsEver++));
+        var crowd = byNetwork.computeIfAbsent(AddressGroups.of(address), network -> new Crowd(network, crowdsEver++));
         crowds.remove(crowd);
         crowd.members.add(stranger);
         crowds.add(crowd);
@@ -94,12 +93,6 @@ final class Strangers {
             heldDescriptors++;
         }
         return all.size() < heldDescriptors + WITHOUT_DESCRIPTOR;
-    }
-
-    /** Equal for the addresses that count as one. */
-    static ByteBuffer networkOf(InetAddress address) {
-        var bytes = address.getAddress();
-        return ByteBuffer.wrap(bytes, 0, address instanceof Inet6Address ? IPV6_NETWORK_BYTES : bytes.length);
     }
 
     /** Notes how many bytes a stranger has sent in all. Returns those that must close for them. */

@@ -66,12 +66,12 @@ final class TlsStage extends ChannelDuplexHandler {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         this.context = context;
-        context.channel().config().setRecvByteBufAllocator(FrameReads.ofCiphertext(this::isShortOfMemory));
+        context.channel().config().setRecvByteBufAllocator(FrameReads.ofCiphertext(this::readsLittle));
     }
 
-    private boolean isShortOfMemory() {
+    private boolean readsLittle() {
         var frames = context.pipeline().get(FrameDecoder.class);
-        return frames != null && frames.isShortOfMemory();
+        return frames != null && frames.readsLittle();
     }
 
     @Override

@@ -7,11 +7,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.pool.EvictingPool;
+import io.barnabas.broker.request.Connection;
 import io.netty.channel.Channel;
 
 /**
  * Limits the memory of responses that clients have not read, over all connections of a kind. Records that are sent directly from
- * files do not count. Above the limit, the connections that have not read for longest are closed. Any thread.
+ * files do not count. Above the limit, connections of the principal that holds most are closed, first those that have
+ * not read for longest. Any thread.
  */
 final class UnsentResponses {
     private final LongSupplier mostBytes;
@@ -31,8 +34,8 @@ final class UnsentResponses {
         return mostBytes.getAsLong();
     }
 
-    Account of(Channel channel) {
-        return new Account(channel);
+    Account of(Channel channel, Connection connection) {
+        return new Account(channel, connection);
     }
 
     /** Closes connections if their responses take more than the limit, which may have become smaller. */
@@ -42,13 +45,13 @@ final class UnsentResponses {
         }
         try {
             long excess = bytes.get() - mostBytes() * 3 / 4;
-            var longestFirst = behind.stream()
+            var holders = new EvictingPool<Account>(Long.MAX_VALUE);
+            behind.stream()
                     .sorted(Comparator.comparingLong(account -> account.sinceNs))
-                    .toList();
-            for (var account : longestFirst) {
-                if (excess <= 0) {
-                    break;
-                }
+                    .forEachOrdered(account ->
+                            holders.take(account.connection.principal().text(), account, account.heldBytes));
+            while (excess > 0 && holders.used() > 0) {
+                var account = holders.evict();
                 excess -= account.heldBytes;
                 account.recountOrClose();
             }
@@ -60,13 +63,15 @@ final class UnsentResponses {
     /** The memory that the responses of one connection hold. Only the connection's thread changes it. */
     final class Account {
         private final Channel channel;
+        private final Connection connection;
         /** Bytes that were queued since the queue was last empty. */
         private long queuedBytes;
 
         private volatile long heldBytes;
         private volatile long sinceNs;
 
-        private Account(Channel channel) {
+        private Account(Channel channel, Connection connection) {
+            this.connection = connection;
             this.channel = channel;
         }
 

@@ -3,9 +3,11 @@ package io.barnabas.broker.quota;
 import java.util.LinkedHashMap;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.pool.PoolSizes;
+
 /** A map for keys that strangers choose. When it is full, it forgets the key that was used longest ago. Any thread. */
 final class RecentlyUsed<K, V> {
-    static final int MAX_KEYS = 10_000;
+    static final int MAX_KEYS = PoolSizes.tableEntries(10_000);
 
     private final LinkedHashMap<K, V> values = new LinkedHashMap<>(16, 0.75f, true);
 

@@ -17,6 +17,8 @@ public final class Connection {
     static final Connection OF_NODE =
             new Connection(0, "", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
 
+    private static final int MAX_SOFTWARE_CHARS = 256;
+
     private final long id;
     private final String listenerName;
     private final InetAddress clientAddress;
@@ -127,9 +129,10 @@ public final class Connection {
         return softwareVersion;
     }
 
+    /** Cuts off long texts, because the connection keeps them. */
     public void software(String name, String version) {
-        softwareName = name;
-        softwareVersion = version;
+        softwareName = name.substring(0, Math.min(name.length(), MAX_SOFTWARE_CHARS));
+        softwareVersion = version.substring(0, Math.min(version.length(), MAX_SOFTWARE_CHARS));
     }
 
     /** Sets a task that runs, on any thread, when the client says that it is a node of the cluster. */

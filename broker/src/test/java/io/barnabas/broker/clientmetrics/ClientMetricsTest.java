@@ -144,11 +144,23 @@ class ClientMetricsTest {
         var instances = new ClientInstances();
         var wanted = new Subscriptions.Wanted(List.of(), DEFAULT_INTERVAL_MS);
         for (int i = 0; i <= ClientInstances.MAX_INSTANCES; i++) {
-            instances.put(new Uuid(1, i), new ClientInstance(ID, null, wanted, 0));
+            instances.put("User:alice", new Uuid(1, i), new ClientInstance(ID, null, wanted, 0));
         }
         long endNanos = 3L * DEFAULT_INTERVAL_MS * 1_000_000;
         assertEquals(ClientInstances.MAX_INSTANCES, instances.count(endNanos - 1));
         assertEquals(0, instances.count(endNanos));
+    }
+
+    @Test
+    void inventedIdsPushOutOnlyTheInstancesOfTheirOwnUser() {
+        var instances = new ClientInstances();
+        var instance = new ClientInstance(ID, null, new Subscriptions.Wanted(List.of(), DEFAULT_INTERVAL_MS), 0);
+        instances.put("User:alice", ID, instance);
+        for (int i = 0; i <= ClientInstances.MAX_INSTANCES; i++) {
+            instances.put("User:greedy", new Uuid(-1, i), instance);
+        }
+        assertEquals(instance, instances.find(ID, 0));
+        assertEquals(ClientInstances.MAX_INSTANCES, instances.count(0));
     }
 
     @ParameterizedTest

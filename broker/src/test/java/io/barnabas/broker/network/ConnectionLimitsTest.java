@@ -16,6 +16,7 @@ import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.Ordering;
+import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.message.ApiKey;
@@ -123,7 +124,7 @@ class ConnectionLimitsTest {
         limits.interBrokerListener("PLAINTEXT", true);
         var taken = new ArrayList<Reservation>();
         while (!limits.memory().isScarce()) {
-            taken.add(limits.memory().whole(20_000, () -> {}));
+            taken.add(limits.memory().whole(Principal.ANONYMOUS.text(), 20_000, () -> {}));
         }
         var client = connect(limits, "PLAINTEXT");
         var broker = connect(limits, "PLAINTEXT");
@@ -145,7 +146,8 @@ class ConnectionLimitsTest {
             var large = List.of(
                     memory.clients().frames().large(), memory.brokers().frames().large());
             for (boolean full : new boolean[] {false, true}) {
-                long bytes = 0;
+                // The reserve for frames is as large as the ordinary pool of a controller.
+                long bytes = memory.controller().frames().ordinary().capacityBytes();
                 for (var pool : large) {
                     bytes += full && pool.tryTake(pool.capacityBytes(), 0) ? pool.capacityBytes() : 0;
                 }
@@ -178,7 +180,7 @@ class ConnectionLimitsTest {
                         settings,
                         of,
                         Guards.NONE,
-                        Runnable::run,
+                        new RequestQueue(Runnable::run),
                         registry,
                         new FailureLog(),
                         new RequestCounts(new Telemetry()),

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Which memory a request keeps until it has its response. */
 class ExchangeTest {
@@ -77,7 +76,7 @@ class ExchangeTest {
         var late = exchange(ApiKey.JOIN_GROUP, 9, join());
         late.abandon();
         late.handle();
-        assertTrue(heap.take(3 * BYTES / 2));
+        assertEquals(0, heap.usedBytes());
     }
 
     private static JoinGroupRequest join() {
@@ -97,7 +96,7 @@ class ExchangeTest {
                 new Declaration(Access.FOR_ALL, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME),
                 new WireReader(bytes),
                 new Frame(buffer, Reservation.NONE));
-        return new Exchange(request, heap, 0);
+        return new Exchange(request, heap, () -> {}, 0);
     }
 
     private record Waiting(ApiKey api) implements Handler<ApiMessage> {

@@ -99,7 +99,7 @@ public final class GuardedListener implements AutoCloseable {
                 NetworkSettings.DEFAULTS,
                 limits,
                 new Guards(NodeTls.NONE, logins, Quotas.NONE),
-                requestThreads::add,
+                new RequestQueue(requestThreads::add),
                 new HandlerRegistry(handlers, new OnlyTheNode()),
                 new FailureLog(),
                 new RequestCounts(new Telemetry()),

@@ -85,7 +85,7 @@ final class QuotaListeners implements AutoCloseable {
                         NetworkSettings.DEFAULTS,
                         listener.equals("CONTROLLER") ? limits.ofController() : limits,
                         new Guards(NodeTls.NONE, Logins.NONE, node.quotas),
-                        Runnable::run,
+                        new RequestQueue(Runnable::run),
                         registry,
                         new FailureLog(),
                         new RequestCounts(node.telemetry),

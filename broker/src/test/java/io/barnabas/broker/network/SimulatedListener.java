@@ -34,7 +34,7 @@ public final class SimulatedListener {
                 NetworkSettings.DEFAULTS,
                 new ConnectionLimits(Integer.MAX_VALUE, nanoTime),
                 Guards.NONE,
-                requestThreads,
+                new RequestQueue(requestThreads),
                 registry,
                 new FailureLog(),
                 new RequestCounts(new Telemetry()),

@@ -54,13 +54,13 @@ record FetchScope(
             if (session.usesTopicIds() != usesTopicIds) {
                 return refused(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
             }
-            int sizeBefore = session.size();
+            int weightBefore = session.weight();
             update(session, request);
             if (session.size() == 0) {
                 sessions.remove(session.id());
                 return new FetchScope(List.of(), null, 0, false, usesTopicIds, ErrorCode.NONE);
             }
-            if (session.size() != sizeBefore && !sessions.recount(session)) {
+            if (session.weight() != weightBefore && !sessions.recount(session)) {
                 sessions.remove(session.id());
                 return refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
             }

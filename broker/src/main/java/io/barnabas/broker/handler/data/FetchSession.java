@@ -13,6 +13,8 @@ import io.barnabas.broker.handler.data.FetchTarget.Key;
  * end, so that every partition gets its turn. For a follower, only those are read that may have {@link #changed}.
  */
 final class FetchSession {
+    private static final int NAME_CHARS_PER_PARTITION = 64;
+
     private final int id;
     private final String principal;
     private final boolean usesTopicIds;
@@ -25,6 +27,8 @@ final class FetchSession {
     private long usedMs;
     /** Guarded by {@link FetchSessions}. */
     private int countedPartitions;
+
+    private int weight;
 
     /**
      * @param changed null for a consumer
@@ -95,6 +99,21 @@ final class FetchSession {
         return targets.size();
     }
 
+    /** The number of partitions, with long names counted as further ones. */
+    int weight() {
+        return weight;
+    }
+
+    /** A client may name topics that do not exist, with up to 32,767 characters. */
+    static int weightOf(FetchTarget target) {
+        var name = target.key().topic();
+        return name == null ? 1 : 1 + name.length() / NAME_CHARS_PER_PARTITION;
+    }
+
+    String principal() {
+        return principal;
+    }
+
     /** How many partitions a follower can copy from this broker; 0 for a consumer. */
     int copied() {
         return copied;
@@ -123,6 +142,7 @@ final class FetchSession {
 
     void add(FetchTarget target) {
         targets.put(target.key(), target);
+        weight += weightOf(target);
         asked(target);
     }
 
@@ -135,7 +155,11 @@ final class FetchSession {
 
     void forget(Key key) {
         var target = targets.remove(key);
-        if (target != null && changed != null) {
+        if (target == null) {
+            return;
+        }
+        weight -= weightOf(target);
+        if (changed != null) {
             changed.forget(target);
         }
     }

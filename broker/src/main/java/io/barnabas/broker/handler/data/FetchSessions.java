@@ -8,12 +8,15 @@ import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.pool.EvictingPool;
+import io.barnabas.broker.pool.PoolSizes;
 import io.barnabas.protocol.Uuid;
 
 /**
  * The fetch sessions, at most {@code max.incremental.fetch.session.cache.slots}. If all slots are taken, a new session
  * replaces one that was not used for two minutes, or else a smaller one that is older than two minutes. The number of
- * partitions in all sessions is limited, too, because clients may name any number of them. Any thread; one short lock.
+ * partitions in all sessions is limited, too, because clients may name any number of them. At either limit, the principal
+ * that holds most makes room for another. Any thread; one short lock.
  *
  * <p>Clients cannot take the place of followers. Each broker of the cluster may have one session per fetcher, outside of
  * both limits, as long as it names no more partitions than it can copy from here. A client with
@@ -25,7 +28,7 @@ public final class FetchSessions {
     /** Approximate heap size of a partition in a session. */
     private static final int PARTITION_BYTES = 200;
 
-    private static final long MAX_PARTITIONS = Runtime.getRuntime().maxMemory() / 8 / PARTITION_BYTES;
+    private static final long MAX_PARTITIONS = PoolSizes.fetchSessionBytes() / PARTITION_BYTES;
 
     private final int maxSessions;
     private final long maxPartitions;
@@ -35,6 +38,9 @@ public final class FetchSessions {
     private final LinkedHashMap<Integer, FetchSession> byUse = new LinkedHashMap<>(16, 0.75f, true);
     /** The ids of the followers' sessions, by {@link Fetcher#followerKey}. Each fetcher has one session. */
     private final Map<Long, Integer> ofFollowers = new HashMap<>();
+    // These two only tell who makes room. They have no sessions of followers.
+    private final EvictingPool<Integer> slotHolders = new EvictingPool<>(Long.MAX_VALUE);
+    private final EvictingPool<Integer> partitionHolders = new EvictingPool<>(Long.MAX_VALUE);
     /** The number of partitions in all sessions, without those that followers can copy. */
     private long partitions;
 
@@ -75,14 +81,23 @@ public final class FetchSessions {
         var removed = byUse.remove(id);
         if (removed != null) {
             partitions -= removed.counted(0);
+            slotHolders.remove(id);
+            partitionHolders.remove(id);
         }
         return removed;
     }
 
     /** Counts the partitions of a session again. Returns false if it has grown and there is no room for it any more. */
     synchronized boolean recount(FetchSession session) {
-        int counts = Math.max(0, session.size() - session.copied());
-        int more = byUse.containsKey(session.id()) ? counts - session.counted(counts) : 0;
+        if (!byUse.containsKey(session.id())) {
+            return true;
+        }
+        int counts = Math.max(0, session.weight() - session.copied());
+        int more = counts - session.counted(counts);
+        if (session.copied() == 0) {
+            slotHolders.take(session.principal(), session.id(), 1);
+            partitionHolders.take(session.principal(), session.id(), counts);
+        }
         partitions += more;
         return more <= 0 || partitions <= maxPartitions;
     }
@@ -110,11 +125,21 @@ public final class FetchSessions {
         if (former != null) {
             ended.add(former);
         }
-        int counts = Math.max(0, targets.size() - copied);
+        int counts =
+                Math.max(0, targets.stream().mapToInt(FetchSession::weightOf).sum() - copied);
         boolean hasSlot = byUse.size() < maxSessions || copied > 0 && maxSessions > 0;
-        boolean isFull = !hasSlot || !hasRoomFor(counts);
-        if (isFull && !evictFor(targets.size(), nowMs, ended) || !hasRoomFor(counts)) {
-            return NONE;
+        if (!hasSlot || !hasRoomFor(counts)) {
+            hasSlot |= evictFor(targets.size(), nowMs, ended);
+        }
+        while (!hasSlot || !hasRoomFor(counts)) {
+            var yielding = hasRoomFor(counts)
+                    ? slotHolders.evictFor(fetcher.principal(), 1)
+                    : partitionHolders.evictFor(fetcher.principal(), counts);
+            if (yielding == null) {
+                return NONE;
+            }
+            ended.add(take(yielding));
+            hasSlot = true;
         }
         int id;
         do {

@@ -69,7 +69,8 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest> {
         }
         var sessions = requests.sessions();
         var found = opens
-                ? sessions.open(request.groupId(), request.memberId(), acknowledgements.ids())
+                ? sessions.open(
+                        context.principal().text(), request.groupId(), request.memberId(), acknowledgements.ids())
                 : sessions.next(
                         request.groupId(),
                         request.memberId(),

@@ -13,6 +13,7 @@ import io.barnabas.broker.share.partition.SharePartitions;
 
 /** The partitions of one member on this broker, and the epoch of its next request. Any thread. */
 public final class ShareSession {
+    private final String principal;
     private final String groupId;
     private final String memberId;
     private final Map<PartitionId, Entry> entries = new LinkedHashMap<>();
@@ -46,9 +47,15 @@ public final class ShareSession {
         }
     }
 
-    ShareSession(String groupId, String memberId) {
+    ShareSession(String principal, String groupId, String memberId) {
+        this.principal = principal;
         this.groupId = groupId;
         this.memberId = memberId;
+    }
+
+    /** Who has opened the session. */
+    String principal() {
+        return principal;
     }
 
     public String groupId() {

@@ -5,9 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.pool.EvictingPool;
+import io.barnabas.broker.pool.PoolSizes;
 import io.barnabas.protocol.ErrorCode;
 
-/** The share sessions of this broker, by group and member. A full set evicts nobody. Any thread; the lock is short. */
+/**
+ * The share sessions of this broker, by group and member. When their number or their memory is at the limit, the
+ * principal that holds most is refused, and its oldest sessions make room for those of others. Any thread; the lock is
+ * short.
+ */
 public final class ShareSessions {
     /** The epoch of the request that opens a session. */
     public static final int OPENING = 0;
@@ -15,16 +21,16 @@ public final class ShareSessions {
     /** The epoch of the request that closes a session. */
     public static final int CLOSING = -1;
 
-    /** For all sessions together. They may name partitions that do not exist, so nothing else limits their memory. */
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
+    private static final long SESSION_BYTES = 700;
     private static final long PARTITION_BYTES = 160;
 
     private final Map<Key, ShareSession> sessions = new LinkedHashMap<>();
-    private final int maxSessions;
+    private final EvictingPool<ShareSession> slots;
+    /** Sessions may name partitions that do not exist, so nothing else limits their memory. */
+    private final EvictingPool<ShareSession> memory;
+
     private volatile int count;
     private volatile int partitions;
-    private long nameBytes;
 
     private record Key(String groupId, String memberId) {}
 
@@ -36,7 +42,12 @@ public final class ShareSessions {
     public record Found(ErrorCode error, ShareSession session) {}
 
     public ShareSessions(int maxSessions) {
-        this.maxSessions = maxSessions;
+        this(maxSessions, PoolSizes.shareSessionBytes());
+    }
+
+    ShareSessions(int maxSessions, long maxBytes) {
+        slots = new EvictingPool<>(maxSessions);
+        memory = new EvictingPool<>(maxBytes);
     }
 
     public int count() {
@@ -49,20 +60,20 @@ public final class ShareSessions {
     }
 
     /** Opens a session. It replaces an older one of the member, who keeps its locks. */
-    public synchronized Found open(String groupId, String memberId, Collection<PartitionId> added) {
+    public synchronized Found open(String principal, String groupId, String memberId, Collection<PartitionId> added) {
         var key = new Key(groupId, memberId);
         var older = sessions.get(key);
         if (older != null) {
             remove(older, false);
         }
-        if (sessions.size() >= maxSessions || exceedsMemory(added.size(), bytesOf(groupId))) {
+        var session = new ShareSession(principal, groupId, memberId);
+        sessions.put(key, session);
+        update(session, added, List.of());
+        if (!takeMemory(session) || !madeRoom(slots.take(principal, session, 1))) {
+            remove(session, false);
             return new Found(ErrorCode.SHARE_SESSION_LIMIT_REACHED, null);
         }
-        var session = new ShareSession(groupId, memberId);
-        sessions.put(key, session);
-        nameBytes += bytesOf(groupId);
         count = sessions.size();
-        update(session, added, List.of());
         return new Found(ErrorCode.NONE, session);
     }
 
@@ -81,8 +92,9 @@ public final class ShareSessions {
             if (!session.advance(epoch)) {
                 return new Found(ErrorCode.INVALID_SHARE_SESSION_EPOCH, null);
             }
+            int sizeBefore = session.size();
             update(session, added, forgotten);
-            if (exceedsMemory(0, 0)) {
+            if (session.size() != sizeBefore && !takeMemory(session)) {
                 remove(session, true);
                 return new Found(ErrorCode.SHARE_SESSION_LIMIT_REACHED, null);
             }
@@ -101,12 +113,16 @@ public final class ShareSessions {
         List.copyOf(sessions.values()).forEach(this::close);
     }
 
-    private boolean exceedsMemory(long morePartitions, long moreNameBytes) {
-        return (partitions + morePartitions) * PARTITION_BYTES + nameBytes + moreNameBytes > MAX_BYTES;
+    private boolean takeMemory(ShareSession session) {
+        long bytes = SESSION_BYTES + 2L * session.groupId().length() + session.size() * PARTITION_BYTES;
+        return madeRoom(memory.take(session.principal(), session, bytes));
     }
 
-    private static long bytesOf(String name) {
-        return 2L * name.length();
+    private boolean madeRoom(List<ShareSession> evicted) {
+        if (evicted != null) {
+            evicted.forEach(this::close);
+        }
+        return evicted != null;
     }
 
     private void update(ShareSession session, Collection<PartitionId> added, Collection<PartitionId> forgotten) {
@@ -120,7 +136,8 @@ public final class ShareSessions {
         count = sessions.size();
         int others = partitions - session.size();
         partitions = others;
-        nameBytes -= bytesOf(session.groupId());
+        slots.remove(session);
+        memory.remove(session);
         session.end(releasesRecords);
     }
 }

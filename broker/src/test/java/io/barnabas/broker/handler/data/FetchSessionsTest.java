@@ -108,6 +108,35 @@ class FetchSessionsTest {
     }
 
     @Test
+    void thePrincipalWithMostSessionsOrPartitionsMakesRoom() {
+        var bob = new Fetcher(-1, -1, true, "", ReadIsolation.HIGH_WATERMARK, "User:bob");
+        int large = create(10, 0);
+        assertNotEquals(FetchSessions.NONE, create(sessions, bob, 4, 0));
+        assertNull(sessions.find(large, CONSUMER));
+        assertEquals(FetchSessions.NONE, create(10, 0));
+
+        var few = sessions(2);
+        int oldest = create(few, CONSUMER, 1, 0);
+        create(few, CONSUMER, 1, 0);
+        assertNotEquals(FetchSessions.NONE, create(few, bob, 1, 0));
+        assertNull(few.find(oldest, CONSUMER));
+        assertEquals(FetchSessions.NONE, create(few, bob, 1, 0));
+        assertEquals(FetchSessions.NONE, create(few, CONSUMER, 1, 0));
+        assertEquals(2, few.size());
+    }
+
+    @Test
+    void longNamesCountAgainstTheLimit() {
+        int id = create(1, 0);
+        var request = fetch(id, 1, 1);
+        request.topics().get(0).topic("x".repeat(30_000));
+        var scope = FetchScope.of(request, VERSION, CONSUMER, sessions, 0);
+        assertEquals(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, scope.error());
+        var full = FetchScope.of(request.sessionId(0).sessionEpoch(0), VERSION, CONSUMER, sessions, 0);
+        assertEquals(FetchSessions.NONE, sessions.create(full.targets(), false, CONSUMER, 0));
+    }
+
+    @Test
     void anotherPrincipalCanNeitherUseNorEndASession() {
         var other = new Fetcher(-1, -1, true, "", ReadIsolation.HIGH_WATERMARK, "User:bob");
         int id = sessions.create(

@@ -182,7 +182,7 @@ class PeerConnectionsIT {
     void responsesArriveAlthoughClientsUseAllMemoryForRequests() throws Exception {
         try (var peer = fake()) {
             while (!limits.memory().isScarce()) {
-                limits.memory().whole(20_000, () -> {});
+                limits.memory().whole("User:alice", 20_000, () -> {});
             }
             var sent = this.<MetadataResponse>send(new MetadataRequest().topics(null), LONG_MS);
             var response = new MetadataResponse();
