@@ -14,6 +14,7 @@ import io.barnabas.broker.groupview.ShareLags;
 import io.barnabas.broker.handler.group.GroupHandlers;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.state.ShareStates;
+import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.broker.transactions.PartitionVerifier;
 
 /** The part of a broker that coordinates groups. */
@@ -59,6 +60,7 @@ final class GroupsPart {
     void registerMetrics() {
         var clock = context.environment().clock();
         context.telemetry().source(new GroupFamilies(coordinator, clock::nanoTime));
+        PoolGauges.register(context.telemetry(), coordinator.pools());
         int maxLagSeries = context.config().intValue("group.lag.max.series");
         if (maxLagSeries > 0) {
             var watermarks = new LeaderWatermarks(replicas.cluster(), context.peers());

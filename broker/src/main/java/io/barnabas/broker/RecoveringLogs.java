@@ -19,6 +19,8 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.producer.ProducerSettings;
+import io.barnabas.storage.runtime.HeapShare;
+import io.barnabas.storage.runtime.StatePool;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.LogStoreConfig;
 import org.slf4j.Logger;
@@ -30,6 +32,11 @@ import org.slf4j.LoggerFactory;
  */
 final class RecoveringLogs implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveringLogs.class);
+
+    private static final StatePool.Kind PRODUCERS = new StatePool.Kind(
+            "producers",
+            "producer ids",
+            "Reuse producers, lower producer.id.expiration.ms, or raise the heap of the brokers.");
 
     private final BrokerConfig config;
     private final NodeConfig nodeConfig;
@@ -113,7 +120,8 @@ final class RecoveringLogs implements AutoCloseable {
                 .topicConfig(topic -> TopicSettings.of(config, Map.of()).log())
                 .producerSettings(new ProducerSettings(
                         config.intValue("producer.id.expiration.ms"),
-                        config.booleanValue("transaction.partition.verification.enable")))
+                        config.booleanValue("transaction.partition.verification.enable"),
+                        new StatePool(PRODUCERS, HeapShare.PRODUCERS::bytes, () -> 1, environment.clock()::nanoTime)))
                 .held(this::isHere)
                 .compacted(this::isCompacted)
                 .recordedTopicId(this::topicId)

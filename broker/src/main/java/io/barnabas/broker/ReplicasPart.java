@@ -34,6 +34,7 @@ import io.barnabas.broker.replication.ReplicaFetchSettings;
 import io.barnabas.broker.replication.ReplicaFetchers;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.broker.transactions.PartitionVerifier;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -180,6 +181,7 @@ final class ReplicasPart {
     void registerMetrics() {
         ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
         LogMetrics.register(context.telemetry(), logs, partitions, compaction);
+        PoolGauges.register(context.telemetry(), List.of(logs.producerPool()));
     }
 
     private static long activeEpochOf(int brokerId, MetadataImage image) {

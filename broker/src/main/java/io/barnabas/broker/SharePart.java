@@ -17,6 +17,7 @@ import io.barnabas.broker.share.letters.LetterWriter;
 import io.barnabas.broker.share.state.ClusterShareStates;
 import io.barnabas.broker.share.state.ShareCoordinator;
 import io.barnabas.broker.share.state.ShareStates;
+import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.protocol.TopicPartition;
 
@@ -79,6 +80,7 @@ final class SharePart {
 
     void registerMetrics() {
         context.telemetry().source(coordinator::metrics);
+        PoolGauges.register(context.telemetry(), coordinator.pools());
         context.telemetry().source(letters::metrics);
     }
 }

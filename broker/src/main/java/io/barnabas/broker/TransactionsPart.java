@@ -7,6 +7,7 @@ import io.barnabas.broker.controlplane.channel.ProducerIds;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.handler.transaction.TransactionHandlers;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.broker.transactions.ClusterMarkerWriter;
 import io.barnabas.broker.transactions.ClusterTransactionPartitions;
 import io.barnabas.broker.transactions.HangingTransactions;
@@ -99,5 +100,6 @@ final class TransactionsPart {
                 "Partitions with a hanging transaction",
                 hanging::partitionCount);
         telemetry.source(new TransactionFamilies(coordinator, verifier));
+        PoolGauges.register(telemetry, coordinator.pools());
     }
 }

@@ -19,6 +19,7 @@ import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.Family;
+import io.barnabas.broker.telemetry.PageLimit;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import org.slf4j.Logger;
@@ -47,6 +48,12 @@ public final class Lags implements Supplier<List<Family>> {
      * all memory.
      */
     static final int MAX_NAME_CHARS = 1_000;
+
+    /** The rest of the page is for the other metrics. */
+    private static final long MAX_PAGE_BYTES = PageLimit.MAX_BYTES / 4 * 3;
+
+    /** The most that a series takes on the page without its group and topic. */
+    private static final int SERIES_BYTES = 110;
 
     private static final String[] LABELS = {"consumergroup", "topic", "partition"};
 
@@ -107,6 +114,9 @@ public final class Lags implements Supplier<List<Family>> {
                 after = page.lastGroupId();
             } while (after != null);
         }
+        int found = positions.size();
+        PageLimit.cut(positions, Lags::bytesOnPage, MAX_PAGE_BYTES);
+        tooLong += found - positions.size();
         var elsewhere = watermarksElsewhere.apply(positions.stream()
                 .map(Position::partition)
                 .filter(partition -> !isLedHere(partitions.find(partition)))
@@ -125,7 +135,7 @@ public final class Lags implements Supplier<List<Family>> {
                 Family.gauge(
                                 "barnabas_consumergroup_lag_omitted",
                                 "Committed offsets without a lag series: more than group.lag.max.series, too slow to read, or of "
-                                        + "groups with very long names")
+                                        + "groups whose names are too long for the page")
                         .add(omitted));
     }
 
@@ -154,6 +164,14 @@ public final class Lags implements Supplier<List<Family>> {
             Thread.currentThread().interrupt();
         }
         return null;
+    }
+
+    /** Each position has three series. */
+    private static long bytesOnPage(Position position) {
+        return 3
+                * (SERIES_BYTES
+                        + PageLimit.bytesOf(position.groupId())
+                        + position.partition().topic().length());
     }
 
     private static boolean isLedHere(Partition replica) {

@@ -34,8 +34,13 @@ final class MetricsPage {
 
     /** @param clock a monotonic clock, in nanoseconds */
     MetricsPage(Telemetry telemetry, LongSupplier clock) {
+        this(telemetry, clock, PageLimit.MAX_BYTES);
+    }
+
+    /** @param maxBytes for the series, without the metrics of the process and the help texts */
+    MetricsPage(Telemetry telemetry, LongSupplier clock, long maxBytes) {
         this.telemetry = telemetry;
-        registry.register(new Families(telemetry, clock));
+        registry.register(new Families(telemetry, clock, maxBytes));
         registry.register(new ProcessFamilies());
     }
 
@@ -68,12 +73,14 @@ final class MetricsPage {
 
         private final Telemetry telemetry;
         private final LongSupplier clock;
+        private final long maxBytes;
         /** The recent durations of requests, by API. */
         private final Map<String, RecentTimes> recent = new HashMap<>();
         /** Sources that failed at the last scrape. */
         private final Set<Supplier<List<Family>>> failing = Collections.newSetFromMap(new IdentityHashMap<>());
 
-        Families(Telemetry telemetry, LongSupplier clock) {
+        Families(Telemetry telemetry, LongSupplier clock, long maxBytes) {
+            this.maxBytes = maxBytes;
             this.telemetry = telemetry;
             this.clock = clock;
         }
@@ -90,6 +97,11 @@ final class MetricsPage {
             for (var source : telemetry.sources()) {
                 found(source).forEach(found -> families.add(family(found)));
             }
+            long omitted = PageLimit.cutFamilies(families, maxBytes);
+            families.add(family(Family.gauge(
+                            "barnabas_metrics_omitted",
+                            "Series that were left out, because the page would be too large for the heap")
+                    .add((double) omitted)));
             return families;
         }
 

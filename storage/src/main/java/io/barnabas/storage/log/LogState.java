@@ -89,6 +89,7 @@ final class LogState {
         this.config = config;
         this.chain = new SegmentChain(context, loaded.segments(), loaded.nextOffset());
         this.producers = loaded.producers();
+        producers.belongTo(this);
         this.epochs = loaded.epochs();
         this.appender = new Appender(context.partition(), chain, producers, epochs);
         this.logStartOffset = loaded.logStartOffset();

@@ -165,6 +165,7 @@ public final class LogSwap {
         forceName();
         copy.flusher.leave();
         copy.gone = true;
+        copy.producers.releaseFrom(copy);
         copy.chain.movedTo(path);
         copy.context.deletes().moved(copy.context.path(), path);
         source.producers.moveTo(path, end);

@@ -677,7 +677,7 @@ public final class PartitionLog {
             }
             // The flush skips a log without new records, but the next start counts on a durable topic id.
             state.topicId.force();
-            state.chain.discard();
+            abandon();
         } catch (IOException e) {
             throw state.context.directory().failUnlessFull("Cannot close " + partition(), e);
         }
@@ -685,6 +685,7 @@ public final class PartitionLog {
 
     /** Closes all files without writing anything. */
     public void abandon() {
+        state.producers.releaseFrom(state);
         state.chain.discard();
     }
 

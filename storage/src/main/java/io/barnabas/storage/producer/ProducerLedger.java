@@ -34,7 +34,11 @@ public final class ProducerLedger {
     /** The producer's epoch is older than one seen here. */
     public static final long STALE_EPOCH = -1;
 
+    /** With fewer producers, only {@link #expire} looks for expired ones. */
+    private static final int FIRST_SWEEP_PRODUCERS = 10_000;
+
     private final ProducerRules rules;
+    private final ProducerMemory memory;
     private final ProducerSnapshots snapshots;
     private final Verifications verifications = new Verifications();
     private final Map<Long, ProducerState> producers = new HashMap<>();
@@ -43,13 +47,21 @@ public final class ProducerLedger {
     private ProducerSettings settings;
     private long endOffset;
     private long lastSnapshotOffset;
+    private long reloadedMs;
+    private int sweepProducers = FIRST_SWEEP_PRODUCERS;
 
     /** An empty ledger; reads nothing from the disk until {@link #reload} or the first snapshot. */
     public ProducerLedger(Disk disk, Path directory, TopicPartition partition, ProducerSettings settings) {
-        this(new ProducerRules(partition), new ProducerSnapshots(disk, directory), settings);
+        this(
+                new ProducerRules(partition),
+                new ProducerSnapshots(disk, directory),
+                settings,
+                new ProducerMemory(settings.pool(), partition.topic()));
     }
 
-    private ProducerLedger(ProducerRules rules, ProducerSnapshots snapshots, ProducerSettings settings) {
+    private ProducerLedger(
+            ProducerRules rules, ProducerSnapshots snapshots, ProducerSettings settings, ProducerMemory memory) {
+        this.memory = memory;
         this.rules = rules;
         this.snapshots = snapshots;
         this.settings = settings;
@@ -57,6 +69,20 @@ public final class ProducerLedger {
 
     public void settings(ProducerSettings newSettings) {
         settings = newSettings;
+    }
+
+    /** Names the log that uses this ledger. When a log moves, a new object takes the ledger over. */
+    public void belongTo(Object log) {
+        memory.belongTo(log);
+    }
+
+    /** Gives the memory of the producers back, unless another log has taken the ledger over. Any thread. */
+    public void releaseFrom(Object log) {
+        memory.releaseFrom(log);
+    }
+
+    private void countMemory() {
+        memory.count(producers.size() + verifications.size());
     }
 
     /** Writes a snapshot of the current state into another directory, durably, to prepare {@link #moveTo}. */
@@ -125,6 +151,12 @@ public final class ProducerLedger {
 
     private ProducerCheck check(
             RecordBatch batch, ProducerState state, long guard, short transactionVersion, Source source) {
+        if (state == null
+                && source != Source.REPLICATION
+                && !batch.isControl()
+                && !memory.admitsAfter(producers.size(), source == Source.CLIENT)) {
+            return new ProducerCheck.Reject(ErrorCode.POLICY_VIOLATION, memory.refuse());
+        }
         if (source != Source.REPLICATION && batch.isTransactional() && !inTransaction(state, batch.producerEpoch())) {
             if (state != null && batch.producerEpoch() < state.epoch()) {
                 return rules.reject(
@@ -188,8 +220,13 @@ public final class ProducerLedger {
         long producerId = batch.producerId();
         var state = producers.get(producerId);
         if (state == null) {
-            state = new ProducerState(producerId);
-            producers.put(producerId, state);
+            if (batch.isControl() && settings.verifiesTransactions() && !memory.admitsAfter(producers.size(), true)) {
+                // A marker cannot be refused. Its epoch would fence late batches, but their verification does that,
+                // too.
+                verifications.appended(producerId, batch.producerEpoch(), true);
+                return Optional.empty();
+            }
+            state = add(producerId);
         }
         var completed = Optional.<CompletedTransaction>empty();
         if (batch.isControl()) {
@@ -212,6 +249,18 @@ public final class ProducerLedger {
             verifications.appended(producerId, batch.producerEpoch(), batch.isControl());
         }
         return completed;
+    }
+
+    private ProducerState add(long producerId) {
+        if (producers.size() >= sweepProducers) {
+            // The end of a log that is read again may have the producers of many days, which never were here together.
+            producers.values().removeIf(known -> known.expired(reloadedMs, settings.idExpirationMs()));
+            sweepProducers = Math.max(FIRST_SWEEP_PRODUCERS, producers.size() / 2 * 3);
+        }
+        var state = new ProducerState(producerId);
+        producers.put(producerId, state);
+        countMemory();
+        return state;
     }
 
     private Optional<CompletedTransaction> end(RecordBatch batch, ProducerState state) {
@@ -249,9 +298,18 @@ public final class ProducerLedger {
         if (state != null && epoch < state.epoch()) {
             return STALE_EPOCH;
         }
-        return inTransaction(state, epoch)
-                ? NO_GUARD
-                : verifications.start(producerId, sequence, epoch, supportsEpochBump, nowMs);
+        if (inTransaction(state, epoch)) {
+            return NO_GUARD;
+        }
+        boolean isUnknown = state == null && verifications.of(producerId) == null;
+        if (isUnknown && !memory.admitsAfter(producers.size() + verifications.size(), false)) {
+            return Verifications.unusableGuard();
+        }
+        long guard = verifications.start(producerId, sequence, epoch, supportsEpochBump, nowMs);
+        if (isUnknown) {
+            countMemory();
+        }
+        return guard;
     }
 
     /** First offset of the oldest transaction that has no marker below the high watermark; −1 if there is none. */
@@ -275,6 +333,7 @@ public final class ProducerLedger {
     public void expire(long nowMs) {
         producers.values().removeIf(state -> state.expired(nowMs, settings.idExpirationMs()));
         verifications.expire(nowMs, settings.idExpirationMs());
+        countMemory();
     }
 
     public int producerCount() {
@@ -323,6 +382,7 @@ public final class ProducerLedger {
      *     there is nothing to read
      */
     public long reload(long logStartOffset, long logEndOffset, long nowMs) throws IOException {
+        reloadedMs = nowMs;
         snapshots.keepWithin(logStartOffset, logEndOffset);
         if (producers.isEmpty() && unstable.isEmpty() && endOffset > logEndOffset) {
             // There is nothing to forget. A snapshot would bring back transactions that have ended since.
@@ -345,7 +405,8 @@ public final class ProducerLedger {
      * to fill a transaction index again.
      */
     public ProducerLedger earlier(long logStartOffset, long upToOffset, long nowMs) throws IOException {
-        var earlier = new ProducerLedger(rules, snapshots, settings);
+        var earlier = new ProducerLedger(rules, snapshots, settings, new ProducerMemory(null, ""));
+        earlier.reloadedMs = nowMs;
         var loaded = snapshots.load(logStartOffset, upToOffset);
         earlier.endOffset = loaded.map(ProducerSnapshots.Loaded::offset).orElse(logStartOffset);
         loaded.ifPresent(snapshot -> earlier.restore(snapshot.producers(), nowMs));
@@ -361,10 +422,12 @@ public final class ProducerLedger {
                 }
             }
         }
+        countMemory();
     }
 
     private void forget() {
         producers.clear();
+        countMemory();
         unstable.clear();
     }
 

@@ -53,6 +53,15 @@ final class Verifications {
         return verification.guard;
     }
 
+    /** A guard that no batch passes with. */
+    static long unusableGuard() {
+        return LAST_GUARD.incrementAndGet();
+    }
+
+    int size() {
+        return byProducer == null ? 0 : byProducer.size();
+    }
+
     /** Returns the running verification of a producer; null if there is none. */
     Verification of(long producerId) {
         return byProducer == null ? null : byProducer.get(producerId);

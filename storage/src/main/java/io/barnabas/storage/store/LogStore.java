@@ -29,6 +29,7 @@ import io.barnabas.storage.log.LogContext;
 import io.barnabas.storage.log.LogSwap;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.runtime.StatePool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -449,6 +450,11 @@ public final class LogStore implements AutoCloseable {
      */
     public boolean prefer(TopicPartition partition, LogDirectory directory) {
         return newLogs.prefer(partition, directory);
+    }
+
+    /** The memory for the producers of all logs; null if it has no limit. */
+    public StatePool producerPool() {
+        return config.producerSettings().pool();
     }
 
     void moved(LogMove move, PartitionLog promoted) {

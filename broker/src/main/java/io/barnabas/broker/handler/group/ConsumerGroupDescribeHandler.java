@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
@@ -54,6 +55,7 @@ final class ConsumerGroupDescribeHandler implements Handler<ConsumerGroupDescrib
         // If a request names a group many times, the group is described only once, and each entry gets the same result.
         var described = new HashMap<String, CompletableFuture<DescribedGroup>>();
         var results = new ArrayList<DescribedGroup>();
+        var budget = new AnswerBudget();
         for (String group : request.groupIds()) {
             if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, group)) {
                 results.add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
@@ -64,7 +66,8 @@ final class ConsumerGroupDescribeHandler implements Handler<ConsumerGroupDescrib
                             ? CompletableFuture.completedFuture(failed(group, ErrorCode.INVALID_GROUP_ID))
                             : described.computeIfAbsent(
                                     group,
-                                    name -> coordinator.read(
+                                    name -> budget.read(
+                                            coordinator,
                                             name,
                                             shard -> shard.describeConsumer(name),
                                             error -> failed(name, error))));

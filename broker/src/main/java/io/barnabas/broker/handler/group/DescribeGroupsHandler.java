@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
@@ -51,6 +52,7 @@ final class DescribeGroupsHandler implements Handler<DescribeGroupsRequest> {
         // If a request names a group many times, the group is described only once, and each entry gets the same result.
         var described = new HashMap<String, CompletableFuture<DescribedGroup>>();
         var results = new ArrayList<DescribedGroup>();
+        var budget = new AnswerBudget();
         for (String name : request.groups()) {
             if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, name)) {
                 results.add(failed(name, ErrorCode.GROUP_AUTHORIZATION_FAILED));
@@ -58,8 +60,11 @@ final class DescribeGroupsHandler implements Handler<DescribeGroupsRequest> {
             }
             answers.add(described.computeIfAbsent(
                     name,
-                    group -> coordinator.read(
-                            group, shard -> shard.describe(caller, group), error -> failed(group, error))));
+                    group -> budget.read(
+                            coordinator,
+                            group,
+                            shard -> shard.describe(caller, group),
+                            error -> failed(group, error))));
         }
         return GroupHandlers.inOrder(answers).thenApply(groups -> {
             if (request.includeAuthorizedOperations()) {

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
+import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
@@ -67,6 +68,7 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
         // All offsets of a group are collected once, however often a request asks for them.
         var whole = new HashMap<String, CompletableFuture<DescribeShareGroupOffsetsResponseGroup>>();
         var off = whyOff.get();
+        var budget = new AnswerBudget();
         for (var group : request.groups()) {
             String id = group.groupId();
             if (off.isPresent()) {
@@ -75,7 +77,7 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
             } else if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, id)) {
                 answers.add(CompletableFuture.completedFuture(failed(id, ErrorCode.GROUP_AUTHORIZATION_FAILED)));
             } else if (group.topics() == null) {
-                answers.add(whole.computeIfAbsent(id, missing -> all(context, id)));
+                answers.add(whole.computeIfAbsent(id, missing -> all(context, id, budget)));
             } else {
                 answers.add(named(context, group));
             }
@@ -86,8 +88,10 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
 
     private record Initialized(ErrorCode error, Map<Uuid, List<Integer>> partitions) {}
 
-    private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> all(RequestContext context, String id) {
-        var read = coordinator.read(
+    private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> all(
+            RequestContext context, String id, AnswerBudget budget) {
+        var read = budget.read(
+                coordinator,
                 id,
                 shard -> new Initialized(
                         ErrorCode.NONE, shard.protocol(ShareProtocol.class).initialized(id)),

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.coordinator.group.GroupShard;
+import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
@@ -67,12 +70,13 @@ final class OffsetFetchHandler implements Handler<OffsetFetchRequest> {
         // If a request names a group many times and asks for all its offsets, they are looked up only once.
         var all = new HashMap<OffsetFetchRequestGroup, CompletableFuture<OffsetFetchResponseGroup>>();
         var first = new HashMap<String, CompletableFuture<OffsetFetchResponseGroup>>();
+        var budget = new AnswerBudget();
         for (var group : groups(context, request)) {
             answers.add(
                     group.topics() == null
                             ? all.computeIfAbsent(
-                                    group, each -> fetchAll(context, each, request.requireStable(), first))
-                            : fetch(context, group, request.requireStable()));
+                                    group, each -> fetchAll(context, each, request.requireStable(), first, budget))
+                            : fetch(context, group, request.requireStable(), budget));
         }
         return GroupHandlers.inOrder(answers).thenApply(groups -> response(context, groups));
     }
@@ -87,10 +91,11 @@ final class OffsetFetchHandler implements Handler<OffsetFetchRequest> {
             RequestContext context,
             OffsetFetchRequestGroup group,
             boolean requireStable,
-            Map<String, CompletableFuture<OffsetFetchResponseGroup>> first) {
+            Map<String, CompletableFuture<OffsetFetchResponseGroup>> first,
+            AnswerBudget budget) {
         var known = first.get(group.groupId());
         if (known == null) {
-            var found = fetch(context, group, requireStable);
+            var found = fetch(context, group, requireStable, budget);
             first.put(group.groupId(), found);
             return found;
         }
@@ -100,8 +105,8 @@ final class OffsetFetchHandler implements Handler<OffsetFetchRequest> {
                 .memberEpoch(group.memberEpoch())
                 .topics(List.of());
         return known.thenCompose(all -> all.errorCode() != ErrorCode.NONE.code()
-                ? fetch(context, group, requireStable)
-                : fetch(context, withoutTopics, requireStable)
+                ? fetch(context, group, requireStable, budget)
+                : fetch(context, withoutTopics, requireStable, budget)
                         .thenApply(own -> own.errorCode() == ErrorCode.NONE.code() ? all : own));
     }
 
@@ -121,32 +126,31 @@ final class OffsetFetchHandler implements Handler<OffsetFetchRequest> {
     }
 
     private CompletableFuture<OffsetFetchResponseGroup> fetch(
-            RequestContext context, OffsetFetchRequestGroup group, boolean requireStable) {
+            RequestContext context, OffsetFetchRequestGroup group, boolean requireStable, AnswerBudget budget) {
         if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
             return CompletableFuture.completedFuture(failed(context, group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
         }
         boolean byId = context.apiVersion() >= FIRST_TOPIC_ID_VERSION;
         var refused = new ArrayList<OffsetFetchResponseTopics>();
         var accepted = group.topics() == null ? group : accepted(context, group, refused);
-        return coordinator
-                .read(
-                        group.groupId(),
-                        shard -> shard.fetchOffsets(accepted, requireStable),
-                        error -> failed(context, group, error))
-                .thenApply(found -> {
-                    if (found.errorCode() == ErrorCode.NONE.code()) {
-                        found.topics().addAll(refused);
-                        if (group.topics() == null) {
-                            found.topics()
-                                    .removeIf(topic ->
-                                            !context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()));
-                        }
-                        if (byId && group.topics() == null) {
-                            identify(found);
-                        }
-                    }
-                    return found;
-                });
+        Function<GroupShard, OffsetFetchResponseGroup> query = shard -> shard.fetchOffsets(accepted, requireStable);
+        Function<ErrorCode, OffsetFetchResponseGroup> failure = error -> failed(context, group, error);
+        var answer = group.topics() == null
+                ? budget.read(coordinator, group.groupId(), query, failure)
+                : coordinator.read(group.groupId(), query, failure);
+        return answer.thenApply(found -> {
+            if (found.errorCode() == ErrorCode.NONE.code()) {
+                found.topics().addAll(refused);
+                if (group.topics() == null) {
+                    found.topics()
+                            .removeIf(topic -> !context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()));
+                }
+                if (byId && group.topics() == null) {
+                    identify(found);
+                }
+            }
+            return found;
+        });
     }
 
     /** The topics that exist and that the client may see. */

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
+import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
@@ -54,12 +55,13 @@ final class ShareGroupDescribeHandler implements Handler<ShareGroupDescribeReque
             return CompletableFuture.completedFuture(response);
         }
         var results = new ArrayList<DescribedGroup>();
+        var budget = new AnswerBudget();
         var answers = new ArrayList<CompletableFuture<DescribedGroup>>();
         // A group that is named many times is described once.
         var described = new HashMap<String, CompletableFuture<DescribedGroup>>();
         for (String group : request.groupIds()) {
             if (context.allows(Operation.DESCRIBE, ResourceType.GROUP, group)) {
-                answers.add(described.computeIfAbsent(group, this::describe));
+                answers.add(described.computeIfAbsent(group, id -> describe(id, budget)));
             } else {
                 results.add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
             }
@@ -75,10 +77,11 @@ final class ShareGroupDescribeHandler implements Handler<ShareGroupDescribeReque
         });
     }
 
-    private CompletableFuture<DescribedGroup> describe(String group) {
+    private CompletableFuture<DescribedGroup> describe(String group, AnswerBudget budget) {
         return group.isEmpty()
                 ? CompletableFuture.completedFuture(failed(group, ErrorCode.INVALID_GROUP_ID))
-                : coordinator.read(
+                : budget.read(
+                        coordinator,
                         group,
                         shard -> shard.protocol(ShareProtocol.class).describe(group),
                         error -> failed(group, error).errorMessage(error.message()));

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
+import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.handler.group.GroupHandlers;
 import io.barnabas.broker.request.Access;
@@ -62,9 +63,10 @@ final class StreamsGroupDescribeHandler implements Handler<StreamsGroupDescribeR
         var answers = new ArrayList<CompletableFuture<DescribedGroup>>();
         // A group that the request names many times is described once.
         var described = new HashMap<String, CompletableFuture<DescribedGroup>>();
+        var budget = new AnswerBudget();
         for (String group : request.groupIds()) {
             if (context.allows(Operation.DESCRIBE, ResourceType.GROUP, group)) {
-                answers.add(described.computeIfAbsent(group, id -> describe(context, request, id)));
+                answers.add(described.computeIfAbsent(group, id -> describe(context, request, id, budget)));
             } else {
                 response.groups().add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
             }
@@ -76,12 +78,12 @@ final class StreamsGroupDescribeHandler implements Handler<StreamsGroupDescribeR
     }
 
     private CompletableFuture<DescribedGroup> describe(
-            RequestContext context, StreamsGroupDescribeRequest request, String id) {
+            RequestContext context, StreamsGroupDescribeRequest request, String id, AnswerBudget budget) {
         if (id.isEmpty()) {
             return CompletableFuture.completedFuture(failed(id, ErrorCode.INVALID_GROUP_ID));
         }
-        return coordinator
-                .read(
+        return budget.read(
+                        coordinator,
                         id,
                         shard -> shard.protocol(StreamsProtocol.class)
                                 .describe(id, request.includeTopologyDescription()),

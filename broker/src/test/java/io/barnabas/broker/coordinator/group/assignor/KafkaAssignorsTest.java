@@ -76,7 +76,7 @@ class KafkaAssignorsTest {
             for (int i = 0; i < joining; i++) {
                 String id = "m" + random.nextInt(1_000_000);
                 subscriptions.put(id, Set.of());
-                instances.put(id, random.nextInt(3) == 0 ? "i" + random.nextInt(1_000_000) : null);
+                instances.put(id, random.nextInt(3) == 0 ? "i" + random.nextInt(1_000_000) + id : null);
             }
             if (subscriptions.isEmpty()) {
                 subscriptions.put("m", Set.of());
