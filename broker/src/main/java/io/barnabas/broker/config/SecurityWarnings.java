@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -20,6 +21,8 @@ public final class SecurityWarnings {
         var warnings = new ArrayList<String>();
         UnenforcedSecurity.warning(config).ifPresent(warnings::add);
         (config.enforcesAcls() ? ofSuperUsers(config) : ofListeners(config)).ifPresent(warnings::add);
+        config.layers().ofFile().keySet().stream().sorted().forEach(key -> ofListenerPrefix(key, config)
+                .ifPresent(warnings::add));
         if (config.isSecured()) {
             config.adminEndpoints().stream()
                     .filter(listener ->
@@ -69,6 +72,21 @@ public final class SecurityWarnings {
                 && !value.isBlank()
                 && !value.contains("${")
                 && (!name.equals("sasl.jaas.config") || value.matches("(?s).*(password|user_|clientSecret).*"));
+    }
+
+    /** Such a key may demand client certificates. Nodes often share a file, so the listeners of others count too. */
+    private static Optional<String> ofListenerPrefix(String key, BrokerConfig config) {
+        if (ConfigSynonyms.listenerBase(key) == null) {
+            return Optional.empty();
+        }
+        var name = key.split("\\.", -1)[2];
+        if (!name.equals(name.toLowerCase(Locale.ROOT))) {
+            return Optional.of(key + " is ignored. Write the name of the listener in small letters.");
+        }
+        return name.equals("admin") || config.securityProtocol(name.toUpperCase(Locale.ROOT)) != null
+                ? Optional.empty()
+                : Optional.of(key + " is ignored, because listener.security.protocol.map has no listener "
+                        + name.toUpperCase(Locale.ROOT) + ". In the name of a variable, write __ for _ and ___ for -.");
     }
 
     private static Optional<String> ofSuperUsers(BrokerConfig config) {

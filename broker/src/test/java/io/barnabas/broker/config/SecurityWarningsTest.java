@@ -36,6 +36,25 @@ class SecurityWarningsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            listener.name.outer.ssl.client.auth     | has no listener OUTER
+            listener.name.outer.tls.ssl.client.auth | has no listener OUTER
+            listener.name.PLAINTEXT.ssl.client.auth | in small letters
+            """)
+    void aKeyForNoListenerIsNamed(String key, String words) {
+        var warnings = with(SASL + " listener.name.admin.ssl.client.auth=none " + key + "=required")
+                .warnings();
+        var ignored = warnings.stream()
+                .filter(line -> line.startsWith("listener.name."))
+                .toList();
+        assertTrue(
+                ignored.size() == 1
+                        && ignored.get(0).startsWith(key)
+                        && ignored.get(0).contains(words),
+                warnings::toString);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

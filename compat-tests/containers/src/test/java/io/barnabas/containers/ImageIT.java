@@ -134,11 +134,13 @@ class ImageIT {
                                 log.retention.hours=5
                                 """), "/mnt/shared/config/server.properties")
                 .withEnv("KAFKA_NUM_PARTITIONS", "7")
+                .withEnv("KAFKA_log.roll.hours", "3")
                 .withEnv("CLUSTER_ID", "4L6g3nShT-eMCtK--X86sw")) {
             container.start();
             try (var admin = Admin.create(CLIENT)) {
                 assertEquals("7", setting(admin, "num.partitions"));
                 assertEquals("5", setting(admin, "log.retention.hours"));
+                assertEquals("3", setting(admin, "log.roll.hours"));
                 assertEquals(
                         "4L6g3nShT-eMCtK--X86sw",
                         admin.describeCluster().clusterId().get());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
@@ -13,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Compares the server.properties that our container image creates from variables and mounted files with that of Apache
@@ -27,6 +31,7 @@ class ImageConfigurationTest {
     Path dir;
 
     private Path mounted;
+    private String said;
 
     @BeforeEach
     void directories() throws IOException {
@@ -42,13 +47,19 @@ class ImageConfigurationTest {
     }
 
     private Properties ours(Map<String, String> variables) throws Exception {
+        assertEquals(0, configure(variables), () -> said);
+        return read(dir.resolve("ours"));
+    }
+
+    private int configure(Map<String, String> variables) throws Exception {
         var target = Files.createDirectories(dir.resolve("ours"));
         var command = new ProcessBuilder(
                 DOCKER.resolve("configure").toString(), DOCKER.toString(), mounted.toString(), target.toString());
         command.environment().keySet().removeIf(name -> name.startsWith("KAFKA_") || name.equals("CLUSTER_ID"));
         command.environment().putAll(variables);
-        assertEquals(0, command.inheritIO().start().waitFor());
-        return read(target);
+        var process = command.redirectErrorStream(true).start();
+        said = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return process.waitFor();
     }
 
     private Properties kafkas(Map<String, String> variables) throws Exception {
@@ -74,6 +85,77 @@ class ImageConfigurationTest {
         variables.put("KAFKA_VERSION", "4");
         variables.put("OTHER", "not one of Kafka's");
         assertEquals(kafkas(variables), ours(variables));
+    }
+
+    @Test
+    void namesAndValuesThatNoShellWouldSetWorkAsInApacheKafkasImage() throws Exception {
+        var variables = Map.of(
+                "KAFKA_PROCESS_ROLES", "broker",
+                "KAFKA_LISTENER_NAME_OUTER-TLS_SSL_CLIENT_AUTH", "required",
+                "KAFKA_LISTENER_NAME_OUTER-TLS_SCRAM-SHA-256_SASL_JAAS_CONFIG",
+                        "Module required \\\n  a=\"b\" \\\r\n  c=d;\n",
+                "KAFKA_log.retention.hours", "5",
+                "KAFKA_num_Partitions", "2\r",
+                "KAFKA_DOTS..AND._SCORES...MIXED", "x",
+                "KAFKA_BROKER_RACK ", " a",
+                "KAFKA_EMPTY-VALUE", "",
+                "KAFKA_ESCAPES", "a\\\\b\\nc\\u00e4\\\\u\\\\");
+        assertEquals(kafkas(variables), ours(variables));
+        assertEquals("", said);
+    }
+
+    /** In Apache Kafka's image, the first value loses lines, and the second one swallows another variable. */
+    @Test
+    void aValueNeitherLosesLinesNorTakesThoseOfOthers() throws Exception {
+        Files.writeString(mounted.resolve("server.properties"), "last=of the file\\");
+        var made = ours(
+                Map.of("KAFKA_A", "one\n\nb.c=two\r\n", "KAFKA_B", "secret\\", "KAFKA_C", "x \\\n\n", "KAFKA_D", "4"));
+        assertEquals(Map.of("last", "of the file", "a", "one\n\nb.c=two", "b", "secret", "c", "x ", "d", "4"), made);
+        assertTrue(
+                said.startsWith("WARN KAFKA_A has several lines")
+                        && said.lines().count() == 1,
+                said);
+    }
+
+    @Test
+    void aVariableThatSetsNothingIsNamedWithoutItsValue() throws Exception {
+        var ignored = List.of(
+                "KAFKA_VERSION",
+                "KAFKA_JMX_PORT",
+                "KAFKA_JMX_HOSTNAME",
+                "KAFKA_LOG4J_ROOT_LOGLEVEL",
+                "KAFKA_LOG4J_LOGGERS",
+                "KAFKA_TOOLS_LOG4J_LOGLEVEL",
+                "KAFKA_SSL_TRUSTSTORE_FILENAME",
+                "KAFKA_",
+                "KAFKA_A:B",
+                "KAFKA_AUTOCREATETOPICSENABLE",
+                "kafka_num_partitions",
+                "KAFKA_SERVICE_HOST",
+                "KAFKA_SERVICE_PORT",
+                "KAFKA_UI_SERVICE_PORT_HTTP",
+                "KAFKA_PORT",
+                "KAFKA_PORT_9092_TCP",
+                "KAFKA_PORT_9092_TCP_ADDR",
+                "KAFKA_NUM.IO.THREADS",
+                "KAFKA_CLUSTER_ID");
+        var variables =
+                new HashMap<>(Map.of("KAFKA_PROCESS_ROLES", "broker", "KAFKA_NUM_IO_THREADS", "2", "CLUSTER_ID", "id"));
+        ignored.forEach(name -> variables.put(name, "tcp://secret"));
+        assertEquals(Map.of("process.roles", "broker", "num.io.threads", "2", "cluster.id", "id"), ours(variables));
+        var words = List.of(said.split("\\s", -1));
+        ignored.forEach(name -> assertTrue(words.contains(name), () -> name + " is not in " + said));
+        assertFalse(said.contains("//secret"), said);
+    }
+
+    @Test
+    void whatCannotBeReadStopsTheStart() throws Exception {
+        assertEquals(1, configure(Map.of("KAFKA_LOG_DIRS", "c:\\users")));
+        assertTrue(said.startsWith("KAFKA_LOG_DIRS has \\u without"), said);
+        // Docker creates a directory if the file that it is to mount does not exist.
+        Files.createDirectory(mounted.resolve("server.properties"));
+        assertEquals(1, configure(Map.of()));
+        assertTrue(said.contains("server.properties must be a file"), said);
     }
 
     @Test

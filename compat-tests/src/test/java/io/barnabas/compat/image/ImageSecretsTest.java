@@ -75,6 +75,19 @@ class ImageSecretsTest {
     }
 
     @Test
+    void ofTwoVariablesForOneKeyTheIgnoredOneIsNamed() throws Exception {
+        Files.writeString(dir.resolve("kafka.truststore.jks"), "");
+        variables.put("KAFKA_SSL_KEY_PASSWORD", "another");
+        variables.put("KAFKA_SSL_TRUSTSTORE_LOCATION", "/elsewhere");
+        var keys = keysOfTls();
+        assertEquals("without a line end", keys.get("ssl.key.password"));
+        assertEquals("/elsewhere", keys.get("ssl.truststore.location"));
+        var said = new String(configure().getErrorStream().readAllBytes(), UTF_8);
+        assertTrue(said.contains("KAFKA_SSL_KEY_PASSWORD is ignored"), said);
+        assertTrue(said.contains("KAFKA_SSL_TRUSTSTORE_FILENAME is ignored"), said);
+    }
+
+    @Test
     void aMissingFileStopsTheStartWithoutShowingTheValue() throws Exception {
         variables.put("KAFKA_SSL_KEY_CREDENTIALS", "the-password-itself");
         var process = configure();
