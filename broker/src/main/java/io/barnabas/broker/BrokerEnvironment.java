@@ -8,6 +8,7 @@ import java.util.function.IntFunction;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.job.Jobs;
 import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
@@ -77,6 +78,11 @@ public interface BrokerEnvironment extends AutoCloseable {
      *     for them
      */
     void serve(HandlerRegistry handlers, int logFilesToOpen);
+
+    /** Checks requests to change the TLS settings of the listeners. */
+    default TlsChangeCheck tlsChanges() {
+        return TlsChangeCheck.NONE;
+    }
 
     /** Changes {@code max.connections}. */
     void maxConnections(int max);

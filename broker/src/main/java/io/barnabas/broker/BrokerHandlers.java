@@ -82,8 +82,12 @@ final class BrokerHandlers {
         handlers.add(new AlterMirrorHandler(forwarding::forward));
         handlers.add(new AddRaftVoterHandler(forwarding::forward));
         handlers.add(new RemoveRaftVoterHandler(forwarding::forward));
-        handlers.addAll(
-                ConfigHandlers.ofBroker(context.nodeConfig(), cluster, forwarding::forward, forwarding::forward));
+        handlers.addAll(ConfigHandlers.ofBroker(
+                context.nodeConfig(),
+                context.environment().tlsChanges(),
+                cluster,
+                forwarding::forward,
+                forwarding::forward));
         handlers.add(new DescribeTopicPartitionsHandler(cluster, config.intValue("max.request.partition.size.limit")));
         // This handler is not in the list for ApiVersions.
         var all = new ArrayList<>(handlers);

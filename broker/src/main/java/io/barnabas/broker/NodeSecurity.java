@@ -6,12 +6,14 @@ import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.quorum.QuorumUsers;
 import io.barnabas.broker.network.Guards;
 import io.barnabas.broker.network.peer.PeerSecurity;
 import io.barnabas.broker.network.tls.AdminTls;
 import io.barnabas.broker.network.tls.NodeTls;
+import io.barnabas.broker.network.tls.RequestedRenewals;
 import io.barnabas.broker.quota.Quotas;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.security.acl.Acls;
@@ -68,6 +70,10 @@ final class NodeSecurity implements AutoCloseable {
 
     Protection ofAdminEndpoints() {
         return new Protection(adminTls.map(AdminTls::context), metricsToken);
+    }
+
+    TlsChangeCheck tlsChanges() {
+        return new RequestedRenewals(guards.tls(), adminTls);
     }
 
     PeerSecurity toBrokers() {

@@ -13,6 +13,7 @@ import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.ThreadCounts;
+import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.job.Jobs;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
@@ -58,11 +59,13 @@ final class RealEnvironment implements BrokerEnvironment {
     private final IoThreads ioThreads;
     private final LoopProbe probe;
     private final NetworkServer network;
+    private final TlsChangeCheck tlsChanges;
     private final BoundListeners listeners;
     private final PeerSettings peerSettings;
     private final StartedParts peers = new StartedParts();
 
     RealEnvironment(BrokerConfig config, ConnectionLimits limits, Telemetry telemetry, NodeSecurity security) {
+        tlsChanges = security.tlsChanges();
         this.telemetry = telemetry;
         this.limits = limits;
         threadCounts = ThreadCounts.of(
@@ -169,6 +172,11 @@ final class RealEnvironment implements BrokerEnvironment {
         limits.connectionsByDescriptors(Descriptors.forConnections(logFilesToOpen));
         network.serve(handlers, new FailureLog(), telemetry);
         telemetry.source(new IdleThreads(ioThreads::cpuNanos, threadCounts.network(), Clock.SYSTEM::nanoTime));
+    }
+
+    @Override
+    public TlsChangeCheck tlsChanges() {
+        return tlsChanges;
     }
 
     @Override

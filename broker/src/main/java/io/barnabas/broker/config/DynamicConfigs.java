@@ -97,8 +97,8 @@ public final class DynamicConfigs {
     }
 
     /**
-     * Returns the reason to refuse these configs of a broker resource (INVALID_REQUEST); empty if they are valid. Reads
-     * the stores of listeners whose TLS settings would change.
+     * Returns the reason to refuse these configs of a broker resource (INVALID_REQUEST); empty if they are valid. A
+     * {@link TlsChangeCheck} checks the stores of listeners.
      *
      * @param current this node's configuration now
      * @param proposed all configs that the resource would have
@@ -187,13 +187,18 @@ public final class DynamicConfigs {
         }
     }
 
+    /** The configuration that a node has once a resource has the proposed configs. */
+    public static BrokerConfig after(BrokerConfig current, Map<String, String> proposed, boolean ofOneBroker) {
+        var layers = current.layers();
+        return ofOneBroker
+                ? current.withDynamic(layers.ofCluster(), proposed)
+                : current.withDynamic(proposed, layers.ofBroker());
+    }
+
     private static Optional<String> refusalTogether(
             BrokerConfig current, Map<String, String> proposed, boolean ofOneBroker) {
-        var layers = current.layers();
         try {
-            var next = ofOneBroker
-                    ? current.withDynamic(layers.ofCluster(), proposed)
-                    : current.withDynamic(proposed, layers.ofBroker());
+            var next = after(current, proposed, ofOneBroker);
             ConfigChecks.checkTogether(next);
             SecurityRefusals.of(next)
                     .filter(reason -> SecurityRefusals.of(current).isEmpty())
@@ -206,7 +211,6 @@ public final class DynamicConfigs {
             checkCleanerThreads(current.intValue(CLEANER_THREADS), next.intValue(CLEANER_THREADS));
             checkLocalRetention(next, "log.local.retention.ms", "retention.ms", "log.retention.ms");
             checkLocalRetention(next, "log.local.retention.bytes", "retention.bytes", "log.retention.bytes");
-            TlsChecks.checkChange(current, next);
             return Optional.empty();
         } catch (ConfigException e) {
             return Optional.of(e.getMessage());

@@ -3,6 +3,7 @@ package io.barnabas.broker.config;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -13,17 +14,12 @@ import javax.net.ssl.X509TrustManager;
 import io.barnabas.broker.client.security.KeyStores.Identity;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.TlsListener.ClientCertificates;
-import io.barnabas.broker.text.Escapes;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Kafka's rules for the stores of a listener, which keep a renewal from locking out clients or other nodes. A check that
  * fails throws {@link SettingsException}.
  */
 public final class TlsChecks {
-    private static final Logger LOG = LoggerFactory.getLogger(TlsChecks.class);
-
     private TlsChecks() {}
 
     /** Brokers with the same stores must be able to connect to each other. */
@@ -63,11 +59,20 @@ public final class TlsChecks {
                     "The new keystore has " + next.identities().size() + " keys in place of "
                             + old.identities().size() + hint);
         }
-        for (var before : old.identities()) {
-            if (next.identities().stream().noneMatch(after -> keeps.test(before.certificate(), after.certificate()))) {
-                throw new SettingsException("The new keystore does not keep " + what + " of " + before + hint);
-            }
-        }
+        // With other aliases, the key manager may choose a key that was only left over.
+        firstLost(old.identities(), next.identities(), keeps)
+                .or(() -> firstLost(old.keyChoice().ofServer(), next.keyChoice().ofServer(), keeps))
+                .ifPresent(lost -> {
+                    throw new SettingsException("The new keystore does not keep " + what + " of " + lost + hint);
+                });
+    }
+
+    private static Optional<Identity> firstLost(
+            List<Identity> old, List<Identity> next, BiPredicate<X509Certificate, X509Certificate> keeps) {
+        return old.stream()
+                .filter(before ->
+                        next.stream().noneMatch(after -> keeps.test(before.certificate(), after.certificate())))
+                .findFirst();
     }
 
     private static boolean hasSameSubject(X509Certificate before, X509Certificate after) {
@@ -108,69 +113,42 @@ public final class TlsChecks {
 
     private static void checkTrust(TlsMaterial judge, TlsMaterial shown, String otherwise) {
         distrust(judge, shown).ifPresent(reason -> {
-            throw new SettingsException("The listener " + judge.listener() + " connects nodes, but " + otherwise + ", "
-                    + shown.identities().get(0) + ": " + reason + ".");
+            throw new SettingsException(
+                    "The listener " + judge.listener() + " connects nodes, but " + otherwise + ", " + reason + ".");
         });
     }
 
-    /** Why one side accepts none of the other's certificates; empty if it accepts one, or if there are none. */
-    private static Optional<String> distrust(TlsMaterial judge, TlsMaterial shown) {
-        var reasons = shown.identities().stream()
-                .flatMap(identity -> distrust(judge, identity).stream())
-                .toList();
-        return reasons.size() < shown.identities().size()
-                ? Optional.empty()
-                : reasons.stream().findFirst();
-    }
-
-    private static Optional<String> distrust(TlsMaterial judge, Identity identity) {
-        var manager = (X509TrustManager) judge.trustManagers().getTrustManagers()[0];
-        var chain = identity.chain().toArray(X509Certificate[]::new);
-        try {
-            // TLS 1.3 checks with this type, too.
-            manager.checkServerTrusted(chain, "UNKNOWN");
-            if (judge.clientCertificates() != ClientCertificates.NONE) {
-                manager.checkClientTrusted(chain, identity.key().getAlgorithm());
-            }
-            return Optional.empty();
-        } catch (CertificateException e) {
-            return Optional.of(TlsFailures.explain(e));
-        }
-    }
-
     /**
-     * Checks a change of dynamic configs. Whoever asks for it can name any file, so the answer is the same for all
-     * mistakes, and only the log has the reason.
+     * Why one side accepts none of the certificates that the other shows as a server, or none of those that it shows as
+     * a client. Each end may have a key of its own. Empty if both are accepted, or if there are no keys.
      */
-    static void checkChange(BrokerConfig current, BrokerConfig next) {
-        var before = TlsListener.allOf(current);
-        var after = TlsListener.allOf(next);
-        for (int i = 0; i < after.size(); i++) {
-            try {
-                if (!after.get(i).equals(before.get(i))) {
-                    checkChange(before.get(i), new TlsMaterial(after.get(i)));
-                }
-            } catch (SettingsException e) {
-                LOG.warn(
-                        "Refusing new TLS settings for the listener {}. {}",
-                        after.get(i),
-                        Escapes.name(e.getMessage()));
-                throw new ConfigException("Invalid dynamic configuration: the listener " + after.get(i)
-                        + " cannot use these TLS settings. The log of broker " + current.nodeId() + " has the reason.");
-            }
-        }
+    private static Optional<String> distrust(TlsMaterial judge, TlsMaterial shown) {
+        var manager = (X509TrustManager) judge.trustManagers().getTrustManagers()[0];
+        // TLS 1.3 checks with this type, too.
+        var ofServer =
+                distrust(shown.keyChoice().ofServer(), (chain, type) -> manager.checkServerTrusted(chain, "UNKNOWN"));
+        return ofServer.isPresent() || judge.clientCertificates() == ClientCertificates.NONE
+                ? ofServer
+                : distrust(
+                        shown.keyChoice().ofClient(List.of(manager.getAcceptedIssuers())), manager::checkClientTrusted);
     }
 
-    private static void checkChange(TlsListener before, TlsMaterial next) {
-        checkAlone(next);
-        TlsMaterial old;
-        try {
-            old = new TlsMaterial(before);
-        } catch (SettingsException e) {
-            // The old files are gone. The listener still compares the names when it takes the new ones.
-            return;
+    private interface ChainCheck {
+        void check(X509Certificate[] chain, String keyType) throws CertificateException;
+    }
+
+    private static Optional<String> distrust(List<Identity> identities, ChainCheck check) {
+        var reasons = new ArrayList<String>();
+        for (var identity : identities) {
+            try {
+                check.check(
+                        identity.chain().toArray(X509Certificate[]::new),
+                        identity.key().getAlgorithm());
+                return Optional.empty();
+            } catch (CertificateException e) {
+                reasons.add(identity + ": " + TlsFailures.explain(e));
+            }
         }
-        checkNames(old, next);
-        checkMixedCluster(old, next);
+        return reasons.stream().findFirst();
     }
 }

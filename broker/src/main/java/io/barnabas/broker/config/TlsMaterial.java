@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -18,6 +19,7 @@ import io.barnabas.broker.client.security.KeyStores.Identity;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.TlsListener.ClientCertificates;
+import io.barnabas.broker.text.Escapes;
 
 /** The stores of a listener as they were read at one time, and its other TLS settings. Immutable. */
 public final class TlsMaterial {
@@ -137,6 +139,36 @@ public final class TlsMaterial {
 
     public List<Identity> identities() {
         return identities;
+    }
+
+    /** The keys that this node may show, those for its clients first. A keystore may have others. */
+    public List<Identity> shownIdentities() {
+        return listener.connects()
+                ? keyChoice().ofBothEnds(trusted.orElse(List.of()))
+                : keyChoice().ofServer();
+    }
+
+    KeyChoice keyChoice() {
+        return new KeyChoice(identities, keyManagers);
+    }
+
+    /** A warning if the keystore has keys that clients never get. */
+    public Optional<String> warningAboutKeys() {
+        var shown = keyChoice().ofServer();
+        var others = identities.stream().filter(key -> !shown.contains(key)).toList();
+        return others.isEmpty() || !listener.serves()
+                ? Optional.empty()
+                : Optional.of("The keystore of the listener " + listener + " has several keys of one type, and Java"
+                        + " chooses by their aliases. Clients get " + describe(shown) + ", and never "
+                        + describe(others)
+                        + ". Delete the keys that you do not need, or set ssl.keymanager.algorithm=PKIX to choose by"
+                        + " dates, purposes and host names.");
+    }
+
+    private static String describe(List<Identity> keys) {
+        return keys.stream()
+                .map(key -> Escapes.name(key + " (alias " + key.alias() + ")"))
+                .collect(Collectors.joining(" or "));
     }
 
     /** Empty if the listener has no truststore. */

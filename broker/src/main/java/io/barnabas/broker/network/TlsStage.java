@@ -100,7 +100,7 @@ final class TlsStage extends ChannelDuplexHandler {
             return refuse(ForeignProtocol.explainWithoutTls(
                     firstBytes, tls.material().listener().protocol()));
         }
-        ssl = tls.server(context.alloc(), this::runTask);
+        ssl = tls.server(context.alloc(), first, this::runTask);
         // Each piece is encrypted into one buffer, and so sent with one system call.
         ssl.setWrapDataSize(0);
         writes = new TlsWrites(context::close);

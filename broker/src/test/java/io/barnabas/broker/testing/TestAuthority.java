@@ -127,6 +127,20 @@ public final class TestAuthority {
         });
     }
 
+    /** The keys {@code ssl.keystore.*} for several keys with their aliases, in JKS or PKCS12. Writes a new file. */
+    public Map<String, String> keys(Format format, List<Map.Entry<String, Issued>> keys) {
+        return stored("ssl.keystore.", format, "", store -> {
+            for (var key : keys) {
+                var bundle = key.getValue().bundle();
+                store.setKeyEntry(
+                        key.getKey(),
+                        bundle.getKeyPair().getPrivate(),
+                        PASSWORD.toCharArray(),
+                        bundle.getCertificatePath());
+            }
+        });
+    }
+
     /** The same keys for one listener only. */
     public static Map<String, String> prefixed(String prefix, Map<String, String> settings) {
         var all = new HashMap<String, String>();

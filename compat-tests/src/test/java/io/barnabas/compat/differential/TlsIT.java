@@ -199,9 +199,9 @@ class TlsIT {
         var renewed = authority.node("CN=node", "localhost", "127.0.0.1", "more.example");
         assertChange("accepted", TestAuthority.prefixed(own, renewed.keys(Format.PEM)));
         assertChange("accepted", TestAuthority.prefixed(own, renewed.keys(Format.JKS)));
-        assertChange(
-                "accepted",
-                TestAuthority.prefixed(own, authority.expired("CN=node").keys(Format.PEM)));
+        // Barnabas would never use it, so it does not confirm it.
+        var expired = TestAuthority.prefixed(own, authority.expired("CN=node").keys(Format.PEM));
+        assertEquals(List.of("accepted", "InvalidRequestException"), pair.both(validating(expired)));
         assertChange("accepted", Map.of(own + "ssl.client.auth", "requested"));
         assertChange("accepted", Map.of(own + "ssl.principal.mapping.rules", "DEFAULT"));
         assertChange("accepted", Map.of(own + "ssl.allow.dn.changes", "true"));
@@ -223,11 +223,15 @@ class TlsIT {
     }
 
     private static void assertChange(String expected, Map<String, String> change) {
+        assertBoth(expected, change.keySet().toString(), validating(change));
+    }
+
+    private static Function<ChildBroker, String> validating(Map<String, String> change) {
         var operations = change.entrySet().stream()
                 .map(entry ->
                         new AlterConfigOp(new ConfigEntry(entry.getKey(), entry.getValue()), AlterConfigOp.OpType.SET))
                 .toList();
-        assertBoth(expected, change.keySet().toString(), broker -> {
+        return broker -> {
             try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
                 admin.incrementalAlterConfigs(
                                 Map.of(new ConfigResource(ConfigResource.Type.BROKER, "1"), operations),
@@ -238,6 +242,6 @@ class TlsIT {
             } catch (ExecutionException | InterruptedException e) {
                 return outcome(e);
             }
-        });
+        };
     }
 }

@@ -5,12 +5,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.ConfigType;
 import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.broker.config.EffectiveKeys;
+import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.request.RequestContext;
@@ -31,12 +33,14 @@ final class ConfigChanges {
     private final NodeConfig config;
     private final Cluster cluster;
     private final boolean checksBrokers;
+    private final TlsChangeCheck tls;
 
     /** @param checksBrokers whether to check the configs of brokers; false on a controller */
-    ConfigChanges(NodeConfig config, Cluster cluster, boolean checksBrokers) {
+    ConfigChanges(NodeConfig config, Cluster cluster, boolean checksBrokers, TlsChangeCheck tls) {
         this.config = config;
         this.cluster = cluster;
         this.checksBrokers = checksBrokers;
+        this.tls = tls;
     }
 
     /**
@@ -142,7 +146,10 @@ final class ConfigChanges {
                 return refusal;
             }
         }
-        var refusal = DynamicConfigs.refusal(config.at(image), proposed, ofOneBroker);
+        var current = config.at(image);
+        var keys = change.items().stream().map(ConfigChange.Item::name).collect(Collectors.toSet());
+        var refusal = DynamicConfigs.refusal(current, proposed, ofOneBroker)
+                .or(() -> tls.refusal(DynamicConfigs.after(current, proposed, ofOneBroker), keys, validateOnly));
         if (refusal.isPresent()) {
             return Outcome.invalidRequest(refusal.get());
         }

@@ -2,6 +2,7 @@ package io.barnabas.broker.handler.config;
 
 import java.util.List;
 
+import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.request.ControllerCall;
@@ -18,10 +19,11 @@ public final class ConfigHandlers {
     /** The handlers of a broker. It checks changes of its own configs before it forwards them to the controller. */
     public static List<Handler<?>> ofBroker(
             NodeConfig config,
+            TlsChangeCheck tls,
             Cluster cluster,
             ControllerCall<AlterConfigsRequest, AlterConfigsResponse> alter,
             ControllerCall<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> incrementalAlter) {
-        var changes = new ConfigChanges(config, cluster, true);
+        var changes = new ConfigChanges(config, cluster, true, tls);
         return List.of(
                 new DescribeConfigsHandler(config, cluster),
                 new ListConfigResourcesHandler(cluster),
@@ -35,7 +37,7 @@ public final class ConfigHandlers {
             Cluster cluster,
             ControllerCall<AlterConfigsRequest, AlterConfigsResponse> alter,
             ControllerCall<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> incrementalAlter) {
-        var changes = new ConfigChanges(config, cluster, false);
+        var changes = new ConfigChanges(config, cluster, false, TlsChangeCheck.NONE);
         return List.of(
                 new DescribeConfigsHandler(config, cluster),
                 new AlterConfigsHandler(changes, alter),

@@ -57,6 +57,10 @@ public final class AdminTls implements AutoCloseable {
         renewal.reconfigure(TlsListener.ofAdmin(current));
     }
 
+    Renewal renewal() {
+        return renewal;
+    }
+
     @Override
     public void close() {
         threads.close();

@@ -17,6 +17,7 @@ import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.TlsFailures;
 import io.barnabas.broker.config.TlsMaterial;
 import io.barnabas.protocol.NativeLibraries;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -49,7 +50,10 @@ final class BoringEngines implements Engines {
     /** Null if this node does not connect to the listener. */
     private final SslContext client;
 
-    private BoringEngines(SslContext server, SslContext client) {
+    private final CbcFallback fallback;
+
+    private BoringEngines(SslContext server, SslContext client, CbcFallback fallback) {
+        this.fallback = fallback;
         this.server = server;
         this.client = client;
     }
@@ -111,7 +115,8 @@ final class BoringEngines implements Engines {
             var client = SslContextBuilder.forClient()
                     .keyManager(keys)
                     .endpointIdentificationAlgorithm(material.hostCheck().orElse(null));
-            return new BoringEngines(server, material.listener().connects() ? build(client, material) : null);
+            return new BoringEngines(
+                    server, material.listener().connects() ? build(client, material) : null, new CbcFallback(material));
         } catch (SSLException e) {
             ReferenceCountUtil.release(server);
             throw new SettingsException(
@@ -154,8 +159,8 @@ final class BoringEngines implements Engines {
     }
 
     @Override
-    public SslHandler server(ByteBufAllocator buffers, Executor tasks) {
-        return server.newHandler(buffers, tasks);
+    public SslHandler server(ByteBufAllocator buffers, ByteBuf hello, Executor tasks) {
+        return fallback.isNeededBy(hello) ? fallback.server(buffers, tasks) : server.newHandler(buffers, tasks);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.barnabas.broker.network.tls;
 
 import java.util.concurrent.Executor;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 
@@ -10,8 +11,8 @@ interface Engines {
     /** The name for the log. */
     String name();
 
-    /** For an accepted connection. The executor runs the signatures and the checks of certificates. */
-    SslHandler server(ByteBufAllocator buffers, Executor tasks);
+    /** For a connection that began with these bytes. The executor runs the signatures and the checks of certificates. */
+    SslHandler server(ByteBufAllocator buffers, ByteBuf hello, Executor tasks);
 
     SslHandler client(ByteBufAllocator buffers, String host, int port, Executor tasks);
 

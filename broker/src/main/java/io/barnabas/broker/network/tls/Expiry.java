@@ -37,7 +37,7 @@ final class Expiry {
     /** Of the certificate that ends first, among the listener's own and their issuers; empty without a keystore. */
     static Optional<Expiry> of(TlsMaterial material) {
         var trusted = material.trusted().orElse(List.of());
-        return material.identities().stream()
+        return material.shownIdentities().stream()
                 .map(identity -> identity.chain())
                 .flatMap(
                         chain -> Stream.concat(chain.stream(), issuerOf(chain.get(chain.size() - 1), trusted).stream()))

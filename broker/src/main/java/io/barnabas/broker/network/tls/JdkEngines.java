@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 
 import io.barnabas.broker.config.TlsMaterial;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 
@@ -20,7 +21,7 @@ record JdkEngines(TlsMaterial material, String why) implements Engines {
     }
 
     @Override
-    public SslHandler server(ByteBufAllocator buffers, Executor tasks) {
+    public SslHandler server(ByteBufAllocator buffers, ByteBuf hello, Executor tasks) {
         return handler(material.context().createSSLEngine(), false, tasks);
     }
 

@@ -3,6 +3,7 @@ package io.barnabas.broker.network.tls;
 import java.util.concurrent.Executor;
 
 import io.barnabas.broker.config.TlsMaterial;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 
@@ -37,10 +38,11 @@ public final class ListenerTls {
     /**
      * The handler for a connection that this listener has accepted.
      *
+     * @param hello its first bytes, which are not consumed
      * @param tasks runs the expensive steps of the handshake
      */
-    public synchronized SslHandler server(ByteBufAllocator buffers, Executor tasks) {
-        return engines().server(buffers, tasks);
+    public synchronized SslHandler server(ByteBufAllocator buffers, ByteBuf hello, Executor tasks) {
+        return engines().server(buffers, hello, tasks);
     }
 
     synchronized SslHandler client(ByteBufAllocator buffers, String host, int port, Executor tasks) {

@@ -3,6 +3,7 @@ package io.barnabas.broker.network.tls;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.config.BrokerConfig;
@@ -76,6 +77,10 @@ public final class NodeTls implements AutoCloseable {
             TlsListener.allOf(current)
                     .forEach(listener -> renewals.get(listener.name()).reconfigure(listener));
         }
+    }
+
+    Optional<Renewal> renewalOf(TlsListener listener) {
+        return Optional.ofNullable(renewals.get(listener.name()));
     }
 
     @Override

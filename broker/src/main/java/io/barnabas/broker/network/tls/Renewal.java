@@ -57,6 +57,7 @@ final class Renewal {
         read = stateOf(listener);
         seen = read;
         var first = new TlsMaterial(listener);
+        first.warningAboutKeys().ifPresent(LOG::warn);
         TlsChecks.checkAlone(first);
         use(first, "uses");
         listener.warnings().forEach(LOG::warn);
@@ -89,6 +90,32 @@ final class Renewal {
         }
     }
 
+    boolean hasSettings(TlsListener listener) {
+        return listener.equals(wanted);
+    }
+
+    /**
+     * Reads the stores of these settings, and compares them with those in use. A certificate whose time has not begun
+     * passes: it is used from then on.
+     *
+     * @throws SettingsException if the listener would not take them
+     */
+    synchronized void check(TlsListener listener) {
+        var next = new TlsMaterial(listener);
+        TlsChecks.checkAlone(next);
+        TlsChecks.checkNames(current, next);
+        TlsChecks.checkMixedCluster(current, next);
+        checkDates(next, Instant.MAX);
+    }
+
+    /** Does not wait for the files to stay the same, because somebody has said that they are complete. */
+    synchronized void readChangedFiles() {
+        var state = stateOf(wanted);
+        if (refusal != null || !state.equals(read)) {
+            attempt(state);
+        }
+    }
+
     /** Called regularly. Reads changed files once they have stayed the same from one call to the next. */
     synchronized void look() {
         var state = stateOf(wanted);
@@ -111,8 +138,8 @@ final class Renewal {
             if (wanted.equals(current.listener())) {
                 TlsChecks.checkMixedCluster(current, next);
             }
-            // As in Kafka, a request for new settings is accepted whatever the dates of the certificate.
-            checkDates(next);
+            checkDates(next, attempted);
+            next.warningAboutKeys().ifPresent(LOG::warn);
             use(next, "now uses");
             refusal = null;
         } catch (SettingsException e) {
@@ -123,13 +150,13 @@ final class Renewal {
         }
     }
 
-    private void checkDates(TlsMaterial next) {
-        for (var identity : next.identities()) {
+    private void checkDates(TlsMaterial next, Instant latestBegin) {
+        for (var identity : next.shownIdentities()) {
             var begin = identity.certificate().getNotBefore().toInstant();
             var end = identity.certificate().getNotAfter().toInstant();
-            boolean isNew = current.identities().stream()
+            boolean isNew = current.shownIdentities().stream()
                     .noneMatch(old -> old.certificate().equals(identity.certificate()));
-            if (isNew && (attempted.isBefore(begin) || attempted.isAfter(end))) {
+            if (isNew && (latestBegin.isBefore(begin) || now().isAfter(end))) {
                 throw new SettingsException(
                         "The new certificate " + identity + " is valid only from " + begin + " to " + end + ".");
             }
@@ -141,7 +168,7 @@ final class Renewal {
         current = next;
         expiry = Expiry.of(next);
         var certificate = expiry.map(ending -> "the certificate "
-                        + Escapes.name(next.identities().get(0).toString()) + " until " + ending.end())
+                        + Escapes.name(next.shownIdentities().get(0).toString()) + " until " + ending.end())
                 .orElse("no certificate");
         LOG.info("TLS of the listener {} {} {}, with {}.", next.listener(), verb, certificate, engine);
         expiry.ifPresent(ending -> ending.warnIfDue(now()));

@@ -9,10 +9,13 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 import io.barnabas.broker.config.TlsFailures;
@@ -170,6 +173,99 @@ class HandshakesIT {
             var message = assertThrows(SSLException.class, client::principal).getMessage();
             assertTrue(message.contains("handshake_failure"), message);
         }
+    }
+
+    /** Kafka serves all suites that Java enables. Those with DHE and with static ECDH must be named here. */
+    @ParameterizedTest
+    @EnumSource(names = {"rsa2048", "ecp256"})
+    void aClientMayOfferAnySingleSuiteThatJavaEnables(CertificateBuilder.Algorithm algorithm) throws Exception {
+        var keys = authority
+                .issue("CN=node", builder -> builder.algorithm(algorithm))
+                .settings(Format.INLINE);
+        var ofKey = algorithm == CertificateBuilder.Algorithm.rsa2048 ? "TLS_(ECDHE_)?RSA_.*" : "TLS_ECDHE_ECDSA_.*";
+        var context = TlsClient.context(client("CN=app"));
+        var suites = Stream.of(context.getDefaultSSLParameters().getCipherSuites())
+                .filter(suite -> suite.matches(ofKey))
+                .toList();
+        assertTrue(suites.stream().anyMatch(suite -> suite.endsWith("_CBC_SHA384")), suites::toString);
+        try (var server = new TlsServer(keys, REQUIRED)) {
+            for (var suite : suites) {
+                try (var client = offering(server, context, suite)) {
+                    assertEquals("User:CN=app", client.principal(), suite);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aClientWithOnlyCbcSuitesMeetsTheSameRules() throws Exception {
+        var cbc = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
+        var context = TlsClient.context(client("CN=app"));
+        try (var server = new TlsServer(node, REQUIRED);
+                var forOtherKey = offering(server, context, "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", cbc);
+                var withChoice = offering(server, context, cbc, "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
+                var stranger = offering(server, TlsClient.context(anonymous), cbc)) {
+            assertEquals("User:CN=app", forOtherKey.principal());
+            withChoice.principal();
+            assertTrue(withChoice.socket.getSession().getCipherSuite().contains("_GCM_"));
+            assertThrows(IOException.class, stranger::principal);
+        }
+        for (var narrow : List.of(
+                Map.of("ssl.enabled.protocols", "TLSv1.3"),
+                Map.of("ssl.cipher.suites", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))) {
+            try (var server = new TlsServer(node, narrow);
+                    var client = offering(server, context, cbc)) {
+                assertThrows(SSLException.class, client::principal);
+            }
+        }
+    }
+
+    @Test
+    void suitesWithDheMustBeNamed() throws Exception {
+        assumeTrue(OpenSsl.isAvailable());
+        var dhe = "TLS_DHE_RSA_WITH_AES_128_GCM_SHA256";
+        var cbc = "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256";
+        var keys = authority.issue("CN=node", CertificateBuilder::rsa2048).settings(Format.INLINE);
+        var context = TlsClient.context(anonymous);
+        assumeTrue(List.of(context.getDefaultSSLParameters().getCipherSuites()).contains(dhe), "This JDK disables DHE");
+        try (var byDefault = new TlsServer(keys);
+                var named = new TlsServer(keys, Map.of("ssl.cipher.suites", dhe));
+                var refused = offering(byDefault, context, dhe);
+                var withChoice = offering(byDefault, context, dhe, cbc);
+                var served = offering(named, context, dhe)) {
+            assertThrows(SSLException.class, refused::principal);
+            withChoice.principal();
+            assertEquals(cbc, withChoice.socket.getSession().getCipherSuite());
+            assertEquals("User:ANONYMOUS", served.principal());
+        }
+    }
+
+    private static TlsClient offering(TlsServer server, SSLContext context, String... suites) throws IOException {
+        var client = new TlsClient(server.port, context).with("TLSv1.2");
+        client.socket.setEnabledCipherSuites(suites);
+        return client;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void nodesConnectWithAKeyForEachEnd(Engine engine) throws Exception {
+        var keys = authority.keys(
+                Format.PKCS12,
+                List.of(
+                        Map.entry(
+                                "client",
+                                authority.issue("CN=client", CertificateBuilder::addExtendedKeyUsageClientAuth)),
+                        Map.entry("server", authority.issue("CN=server", builder -> builder.addSanDnsName("localhost")
+                                .addExtendedKeyUsageServerAuth()))));
+        var link = Map.of("inter.broker.listener.name", "SSL", "ssl.keymanager.algorithm", "PKIX");
+        try (var server = new TlsServer(keys, anonymous, engine.settings, REQUIRED, link)) {
+            assertNull(connect(server, "localhost", server));
+            var asClient = new HashMap<>(keys);
+            asClient.putAll(anonymous);
+            asClient.putAll(link);
+            assertEquals("User:CN=client", TlsClient.principal(server.port, asClient));
+        }
+        assertEquals(List.of(), log.lines("WARN"));
     }
 
     @ParameterizedTest

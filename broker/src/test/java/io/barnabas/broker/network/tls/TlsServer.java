@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -43,6 +44,7 @@ final class TlsServer implements AutoCloseable {
     final int port;
     volatile Supplier<CompletionStage<? extends ApiMessage>> fetches;
 
+    private final BrokerConfig config;
     private final NetworkServer server;
 
     /** The two implementations of TLS. */
@@ -63,7 +65,7 @@ final class TlsServer implements AutoCloseable {
         for (var some : settings) {
             all.putAll(some);
         }
-        var config = config(all);
+        config = config(all);
         var telemetry = new Telemetry();
         tls = NodeTls.start(config, telemetry, System::currentTimeMillis);
         server = new NetworkServer(
@@ -92,6 +94,12 @@ final class TlsServer implements AutoCloseable {
                 "listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SSL://127.0.0.1:0"));
         all.putAll(settings);
         return BrokerConfig.of(all);
+    }
+
+    /** The answer to a request for these dynamic configs, which is only to be validated. */
+    Optional<String> refusalOf(Map<String, String> change) {
+        return new RequestedRenewals(tls, Optional.empty())
+                .refusal(config.withDynamic(Map.of(), change), change.keySet(), true);
     }
 
     /** What the connections have taken from the system for their buffers. */

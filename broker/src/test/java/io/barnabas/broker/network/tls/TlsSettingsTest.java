@@ -218,10 +218,8 @@ class TlsSettingsTest {
 
     @Test
     void aRefusedChangeSaysNothingAboutFiles() throws IOException {
-        var config = TlsServer.config(STORES.get(Format.PEM));
         var location = "ssl.keystore.location";
         var good = authority.node("CN=node").keys(Format.PEM).get(location);
-        assertEquals(Optional.empty(), DynamicConfigs.refusal(config, Map.of(OWN + location, good), true));
         var pointer = Files.writeString(folder.resolve("pointer.properties"), "path=" + good);
         var files = List.of(
                 "no-such-file",
@@ -229,12 +227,14 @@ class TlsSettingsTest {
                 pointer.toString(),
                 "${file:" + pointer + ":path}",
                 authority.node("CN=other").keys(Format.PEM).get(location));
-        try (var log = CapturedLog.of("io.barnabas.broker.config")) {
+        try (var log = CapturedLog.of("io.barnabas.broker.network.tls");
+                var server = new TlsServer(STORES.get(Format.PEM))) {
+            assertEquals(Optional.empty(), server.refusalOf(Map.of(OWN + location, good)));
             for (var file : files) {
                 assertEquals(
                         Optional.of("Invalid dynamic configuration: the listener SSL cannot use these TLS settings. "
                                 + "The log of broker 1 has the reason."),
-                        DynamicConfigs.refusal(config, Map.of(OWN + location, file), true));
+                        server.refusalOf(Map.of(OWN + location, file)));
             }
             assertEquals(
                     files.size(), log.lines("WARN Refusing new TLS settings").size());

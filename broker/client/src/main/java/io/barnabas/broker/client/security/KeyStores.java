@@ -2,6 +2,7 @@ package io.barnabas.broker.client.security;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
@@ -27,12 +28,11 @@ import javax.net.ssl.TrustManagerFactory;
  */
 public final class KeyStores {
     private static final String KEY_PASSWORD = "ssl.key.password";
-    private static final char[] IN_MEMORY = "memory".toCharArray();
     private static final Map<String, String> SIGNATURES =
             Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "DSA", "SHA256withDSA", "EdDSA", "EdDSA");
 
-    /** A private key, and its certificate followed by those of the issuers. */
-    public record Identity(PrivateKey key, List<X509Certificate> chain) {
+    /** A private key, its name in the keystore, and its certificate followed by those of the issuers. */
+    public record Identity(String alias, PrivateKey key, List<X509Certificate> chain) {
         public X509Certificate certificate() {
             return chain.get(0);
         }
@@ -81,23 +81,27 @@ public final class KeyStores {
         var chain = certificates.certificates();
         var algorithm = chain.get(0).getPublicKey().getAlgorithm();
         return new Identity(
-                key.privateKey(algorithm, settings.text(KEY_PASSWORD), settings.nameOf(KEY_PASSWORD)), chain);
+                "pem",
+                key.privateKey(algorithm, settings.password(KEY_PASSWORD), settings.nameOf(KEY_PASSWORD)),
+                chain);
     }
 
     private static List<Identity> identitiesIn(StoreSettings store) {
-        var storePassword = store.text("password")
+        var storePassword = store.password()
                 .orElseThrow(() -> new SettingsException(store.file() + " needs " + store.nameOf("password") + ", or "
                         + store.nameOf("type") + "=PEM if it is in that format."));
-        var password = store.settings().text(KEY_PASSWORD).orElse(storePassword).toCharArray();
-        var opened = store.open();
+        var keyPassword = store.settings().password(KEY_PASSWORD).orElse(storePassword);
+        var opened = store.open(Optional.of(storePassword));
         var identities = new ArrayList<Identity>();
         try {
             for (var alias : Collections.list(opened.aliases())) {
                 var chain = opened.getCertificateChain(alias);
-                if (chain != null && chain.length > 0 && opened.getKey(alias, password) instanceof PrivateKey key) {
+                if (chain != null
+                        && chain.length > 0
+                        && keyOf(opened, alias, keyPassword, storePassword) instanceof PrivateKey key) {
                     var certificates =
                             Stream.of(chain).map(X509Certificate.class::cast).toList();
-                    identities.add(matching(new Identity(key, certificates), store.file()));
+                    identities.add(matching(new Identity(alias, key, certificates), store.file()));
                 }
             }
         } catch (UnrecoverableKeyException e) {
@@ -109,6 +113,19 @@ public final class KeyStores {
             throw new SettingsException(store.file() + " has a private key that Java cannot read.", e);
         }
         return identities;
+    }
+
+    /** Templates leave the key's password empty to mean that of the store. */
+    private static Key keyOf(KeyStore store, String alias, String keyPassword, String storePassword)
+            throws GeneralSecurityException {
+        try {
+            return store.getKey(alias, keyPassword.toCharArray());
+        } catch (UnrecoverableKeyException e) {
+            if (!keyPassword.isEmpty()) {
+                throw e;
+            }
+            return store.getKey(alias, storePassword.toCharArray());
+        }
     }
 
     /** TLS itself would notice a key of another certificate only in each handshake, and only at the other end. */
@@ -161,13 +178,8 @@ public final class KeyStores {
     public static KeyManagerFactory keyManagerFactory(List<Identity> identities, SecuritySettings settings) {
         var key = "ssl.keymanager.algorithm";
         try {
-            var store = emptyStore();
-            for (var identity : identities) {
-                var chain = identity.chain().toArray(X509Certificate[]::new);
-                store.setKeyEntry(String.valueOf(store.size()), identity.key(), IN_MEMORY, chain);
-            }
             var factory = KeyManagerFactory.getInstance(settings.text(key).orElse("SunX509"));
-            factory.init(store, IN_MEMORY);
+            factory.init(OrderedKeyStore.of(identities), new char[0]);
             return factory;
         } catch (NoSuchAlgorithmException e) {
             throw new SettingsException(settings.nameOf(key) + " must be SunX509 or PKIX.", e);
@@ -185,7 +197,8 @@ public final class KeyStores {
         }
         var key = "ssl.trustmanager.algorithm";
         try {
-            var store = emptyStore();
+            var store = KeyStore.getInstance("JKS");
+            store.load(null, null);
             for (var certificate : trusted.orElse(List.of())) {
                 store.setCertificateEntry(String.valueOf(store.size()), certificate);
             }
@@ -197,12 +210,5 @@ public final class KeyStores {
         } catch (GeneralSecurityException | IOException e) {
             throw new SettingsException("The truststore cannot be used: " + e.getMessage(), e);
         }
-    }
-
-    /** JKS, because PKCS12 spends thousands of hashes on protecting each key. */
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        var store = KeyStore.getInstance("JKS");
-        store.load(null, null);
-        return store;
     }
 }

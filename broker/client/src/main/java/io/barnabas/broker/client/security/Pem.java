@@ -107,8 +107,9 @@ final class Pem {
     }
 
     private PKCS8EncodedKeySpec decrypt(byte[] encrypted, Optional<String> password, String passwordKey) {
+        var needsPassword = source + " has an encrypted private key. Set " + passwordKey + ".";
         if (password.isEmpty()) {
-            throw new SettingsException(source + " has an encrypted private key. Set " + passwordKey + ".");
+            throw new SettingsException(needsPassword);
         }
         try {
             var info = new EncryptedPrivateKeyInfo(encrypted);
@@ -126,7 +127,11 @@ final class Pem {
                             + CONVERT,
                     e);
         } catch (GeneralSecurityException e) {
-            throw new SettingsException(source + " has a private key that " + passwordKey + " does not decrypt.", e);
+            throw new SettingsException(
+                    password.get().isEmpty()
+                            ? needsPassword
+                            : source + " has a private key that " + passwordKey + " does not decrypt.",
+                    e);
         }
     }
 

@@ -65,6 +65,11 @@ public final class SecuritySettings {
         return valueOf(nameOf(key));
     }
 
+    /** Like {@link #text}, but a key without a value is the empty password, as in Kafka. */
+    public Optional<String> password(String key) {
+        return Optional.ofNullable(values.get(nameOf(key))).map(String::trim);
+    }
+
     /** Like {@link #text}, for keys that count only with the most specific prefix. */
     public Optional<String> specificText(String key) {
         return valueOf(specificNameOf(key));

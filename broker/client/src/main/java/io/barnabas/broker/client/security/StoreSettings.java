@@ -36,6 +36,10 @@ record StoreSettings(SecuritySettings settings, String prefix) {
         return settings.text(prefix + suffix);
     }
 
+    Optional<String> password() {
+        return settings.password(prefix + "password");
+    }
+
     String nameOf(String suffix) {
         return settings.nameOf(prefix + suffix);
     }
@@ -83,8 +87,23 @@ record StoreSettings(SecuritySettings settings, String prefix) {
         return new Pem(text, source);
     }
 
-    /** Opens a file that is not in the PEM format. */
+    /**
+     * Opens a file that is not in the PEM format. Templates leave a password empty to mean none, so a file that has
+     * another one is then opened without, which shows only what is not encrypted.
+     */
     KeyStore open() {
+        try {
+            return open(password());
+        } catch (SettingsException e) {
+            if (!password().equals(Optional.of(""))) {
+                throw e;
+            }
+            return open(Optional.empty());
+        }
+    }
+
+    /** Opens a file that is not in the PEM format. */
+    KeyStore open(Optional<String> password) {
         KeyStore store;
         try {
             store = KeyStore.getInstance(type());
@@ -95,11 +114,15 @@ record StoreSettings(SecuritySettings settings, String prefix) {
         try {
             store.load(
                     new ByteArrayInputStream(bytes),
-                    text("password").map(String::toCharArray).orElse(null));
+                    password.map(String::toCharArray).orElse(null));
             return store;
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             if (e.getCause() instanceof UnrecoverableKeyException) {
-                throw new SettingsException(file() + " does not open with " + nameOf("password") + ".", e);
+                throw new SettingsException(
+                        text("password").isPresent()
+                                ? file() + " does not open with " + nameOf("password") + "."
+                                : file() + " needs " + nameOf("password") + ", which is empty.",
+                        e);
             }
             if (new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
                 throw new SettingsException(file() + " is in the PEM format. Set " + nameOf("type") + "=PEM.", e);
