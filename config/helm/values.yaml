@@ -36,7 +36,7 @@ tls:
 
 users:
   # A secret whose keys are users, and whose values are their passwords. It needs the keys `admin` and `node`.
-  # It turns on logins and ACLs, and needs TLS.
+  # It turns on logins and ACLs, and needs TLS. The key `metrics.token` is no user, but the bearer token for /metrics.
   secretName: ""
 
 # The heap is 35 % of the memory limit, and at most 1 GiB. KAFKA_HEAP_OPTS in `env` changes it.
@@ -46,6 +46,14 @@ resources:
     cpu: 500m
   limits:
     memory: 2Gi
+
+# The ids with which the pods run. The group also owns the volumes. On OpenShift, set both to `auto`, so that it chooses them.
+runAsUser: 1000
+runAsGroup: 1000
+
+# `helm upgrade` refuses a change that would stop a pod while another one is down, or turn TLS or users on or off while pods run.
+# The refusal names a revision, which skips these checks once. `true` always skips them.
+skipPodChecks: false
 
 # How long a restarted pod must be ready before the next one stops, so that clients find it again.
 minReadySeconds: 10

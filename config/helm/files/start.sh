@@ -22,14 +22,19 @@ use_certificate() {
   fi
 }
 
-# Prints the password of a user as a value of JAAS.
-password_of() {
-  local password
+# Sets the variable password to the value of a key of the secret.
+read_password() {
   [ -f "$users/$1" ] || refuse "The secret in users.secretName lacks the key $1. It needs admin and node."
   password=$(< "$users/$1")
   password=${password%$'\r'}
   [[ -n $password && $password != *[$'\r\n']* ]] ||
     refuse "The password of $1 in the secret in users.secretName must be one line that is not empty."
+}
+
+# Prints the password of a user as a value of JAAS.
+password_of() {
+  local password
+  read_password "$1"
   password=${password//\\/\\\\}
   printf '"%s"' "${password//\"/\\\"}"
 }
@@ -40,7 +45,7 @@ write_logins() (
   admin=$(password_of admin)
   node=$(password_of node)
   for file in "$users"/*; do
-    [ "${file##*/}" = node ] || clients+=" user_${file##*/}=$(password_of "${file##*/}")"
+    [[ ${file##*/} == node || ${file##*/} == metrics.token ]] || clients+=" user_${file##*/}=$(password_of "${file##*/}")"
   done
   umask 077
   printf '%s%s;' "$module" "$clients" > "$generated/clients.jaas"
@@ -48,8 +53,25 @@ write_logins() (
   printf '%s username="admin" password=%s;' "$module" "$admin" > "$generated/admin.jaas"
 )
 
+# Installations from before this key have none, and their monitors send no token.
+protect_metrics() {
+  local password
+  if [ -z "${KAFKA_ADMIN_METRICS_TOKEN:-}" ] && ! grep -q '^admin\.metrics\.token=.' /mnt/shared/config/server.properties; then
+    [ -f "$users/metrics.token" ] || echo "WARN /metrics needs no token. Add the key metrics.token to the secret in users.secretName." >&2
+  elif [ -f "$users/metrics.token" ]; then
+    echo "WARN KAFKA_ADMIN_METRICS_TOKEN and admin.metrics.token are ignored, because the secret in users.secretName has metrics.token." >&2
+  fi
+  [ -f "$users/metrics.token" ] || return 0
+  read_password metrics.token
+  (umask 077 && printf %s "$password" > "$generated/metrics.token")
+  export KAFKA_ADMIN_METRICS_TOKEN="\${dir:$generated:metrics.token}"
+}
+
 [ ! -d "$tls" ] || use_certificate
-[ ! -d "$users" ] || write_logins
+if [ -d "$users" ]; then
+  write_logins
+  protect_metrics
+fi
 
 export KAFKA_NODE_ID=${POD_NAME##*-}
 export KAFKA_ADVERTISED_LISTENERS=CLIENT://$POD_NAME.$POD_DOMAIN:9092,BROKER://$POD_NAME.$POD_DOMAIN:9094

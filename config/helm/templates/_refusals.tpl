@@ -75,7 +75,7 @@
 {{- $_ := set $given $key $value -}}
 {{- end -}}
 {{- range .Values.env -}}
-{{- $key := ternary (trimPrefix "KAFKA_" .name | lower | replace "_" ".") "" (hasPrefix "KAFKA_" .name) -}}
+{{- $key := ternary (trimPrefix "KAFKA_" .name | lower | replace "_" "." | replace "..." "-" | replace ".." "_") "" (hasPrefix "KAFKA_" .name) -}}
 {{- if or (and $key (has $key $fixed)) (has .name (list "POD_NAME" "POD_DOMAIN" "CONTROLLERS" "CLUSTER_ID")) -}}
 {{- fail (printf "env must not have %s, because the chart decides it." .name) -}}
 {{- end -}}
@@ -86,28 +86,4 @@
 {{- fail (printf "%s is %d in config or env, but there are only %d brokers. Lower it, or raise replicas." $key (int $value) $replicas) -}}
 {{- end -}}
 {{- end -}}
-{{- end }}
-
-{{/* The lookup finds nothing in `helm template`. It goes by labels, because a new name would start with empty volumes. */}}
-{{- define "barnabas.upgradeRefusals" -}}
-{{- $selector := include "barnabas.selector" . | fromYaml -}}
-{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
-{{- $installed := .metadata.annotations | default dict -}}
-{{- if deepEqual $selector (dig "spec" "selector" "matchLabels" dict .) -}}
-{{- if ne .metadata.name (include "barnabas.name" $) -}}
-{{- fail (printf "This cluster and its volumes are named %s, which fullnameOverride cannot change to %s." .metadata.name (include "barnabas.name" $)) -}}
-{{- end -}}
-{{- range $key, $value := include "barnabas.permanent" $ | fromYaml -}}
-{{- if and (hasKey $installed $key) (ne (get $installed $key) $value) -}}
-{{- fail (printf "This cluster was installed with %s=%s, which cannot change to %s." (base $key) (get $installed $key) $value) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- end }}
-
-{{/* Values that the nodes must agree on. They are noted in the StatefulSet for the next upgrade. */}}
-{{- define "barnabas.permanent" -}}
-barnabas/controllers: {{ int .Values.controllers | quote }}
-barnabas/clusterId: {{ include "barnabas.clusterId" . | quote }}
 {{- end }}

@@ -11,3 +11,12 @@
 {{- $unit := get $units (trimPrefix $number $text) -}}
 {{- if and $number $unit }}{{ mulf $number $unit }}{{ end -}}
 {{- end }}
+
+{{- define "barnabas.image" -}}
+{{ .Values.image.repository }}:{{ include "barnabas.text" .Values.image.tag }}
+{{- end }}
+
+{{/* Empty for the default class. */}}
+{{- define "barnabas.storageClass" -}}
+{{ .Values.storage.className | default (.Values.global).storageClass | default "" }}
+{{- end }}

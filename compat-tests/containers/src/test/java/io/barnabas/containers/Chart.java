@@ -1,17 +1,11 @@
 package io.barnabas.containers;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** The objects that Helm renders from the chart in config/helm. */
 record Chart(List<JsonNode> objects) {
@@ -19,10 +13,7 @@ record Chart(List<JsonNode> objects) {
 
     /** Skips the test if Helm is not installed. */
     static Ended helm(List<String> command, String... options) throws IOException {
-        assumeTrue(
-                Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "helm"))),
-                "helm is not installed");
+        Ended.assumeInstalled("helm");
         var words = new ArrayList<>(List.of("env", "KUBECACHEDIR=target/kube-cache", "helm"));
         words.addAll(command);
         words.addAll(List.of(options));

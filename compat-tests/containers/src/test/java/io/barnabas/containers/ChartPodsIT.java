@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +122,36 @@ class ChartPodsIT {
         });
     }
 
+    /** The user is one that OpenShift might choose, which the image does not know. */
+    @Test
+    void aSecuredPodOfAnyUserTakesTheTokenForMetricsFromItsSecret() throws Throwable {
+        createCertificate();
+        with(chart(ONE_POD + ",runAsUser=1000680000,runAsGroup=0," + SECURED), () -> {
+            pods.startAll();
+            assertEquals("1000680000", pods.exec(0, "id", "-u").output());
+            assertEquals("200", statusOfMetrics(""));
+            assertTrue(pods.log(0).contains("Add the key metrics.token"));
+            pods.delete(0);
+            users.put("metrics.token", "s3cret-token\n");
+            pods.startAll();
+            assertEquals("401", statusOfMetrics(""));
+            assertEquals("200", statusOfMetrics("s3cret-token"));
+            assertFalse(pods.exec(0, "cat", "/opt/kafka/config/clients.jaas")
+                    .output()
+                    .contains("token"));
+            assertFalse(pods.log(0).contains("s3cret"));
+            admin("topic create orders");
+        });
+    }
+
+    private String statusOfMetrics(String token) throws IOException {
+        return pods.exec(0, "bash", "-c", """
+                exec 3<> /dev/tcp/127.0.0.1/9644
+                printf 'GET /metrics HTTP/1.0\\r\\nAuthorization: Bearer %s\\r\\n\\r\\n' "$0" >&3
+                read -r _ status _ <&3 && echo "$status"
+                """, token).output();
+    }
+
     @Test
     void aPodSaysWhatItsSecretsLack() throws Throwable {
         with(chart(SECURED), () -> {
@@ -231,23 +259,9 @@ class ChartPodsIT {
 
     /** A certificate that signs itself, for the two names that docs/kubernetes.md asks for. */
     private void createCertificate() throws Exception {
-        var file = dir.resolve("tls.p12");
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", file.toString()));
-        command.addAll(List.of(("-genkeypair -alias tls -keyalg EC -dname CN=barnabas -storepass password -ext san=dns:"
-                        + SERVICE + ",dns:*.barnabas-nodes.shop.svc.cluster.local")
-                .split(" ", -1)));
-        Ended.run(command).output();
-        var password = "password".toCharArray();
-        var store = KeyStore.getInstance(file.toFile(), password);
-        var certificate = pem("CERTIFICATE", store.getCertificate("tls").getEncoded());
-        tls.put("ca.crt", certificate);
-        tls.put("tls.crt", certificate);
-        tls.put("tls.key", pem("PRIVATE KEY", store.getKey("tls", password).getEncoded()));
-    }
-
-    private static String pem(String label, byte[] content) {
-        return "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END "
-                + label + "-----\n";
+        var own = SelfSigned.create(dir, "dns:" + SERVICE + ",dns:*.barnabas-nodes.shop.svc.cluster.local");
+        tls.put("ca.crt", own.certificatePem());
+        tls.put("tls.crt", own.certificatePem());
+        tls.put("tls.key", own.keyPem());
     }
 }

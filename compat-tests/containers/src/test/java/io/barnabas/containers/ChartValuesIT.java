@@ -95,6 +95,11 @@ class ChartValuesIT {
             resources.limits.cpu=0.5                  | containers/0/resources/limits/cpu      | 0.5
             resources.limits=null                     | containers/0/resources/limits          | ''
             image.repository=reg:5000/b,image.tag=2   | containers/0/image                     | reg:5000/b:2
+            runAsUser=1000680000                      | securityContext/runAsUser              | 1000680000
+            runAsGroup=0                              | securityContext/fsGroup                | 0
+            runAsUser=auto                            | securityContext/runAsUser              | ''
+            runAsGroup=auto                           | securityContext/runAsGroup             | ''
+            runAsGroup=auto                           | securityContext/fsGroup                | ''
             priorityClassName=high                    | priorityClassName                      | high
             """)
     void valuesReachThePod(String values, String path, String expected) throws Exception {
@@ -161,6 +166,9 @@ class ChartValuesIT {
             resources.limits.memory=2GB        | a quantity such as 2Gi
             resources.requests.memory=2049Mi   | above the limit of 2Gi
             resources.limits.cpu=0.25          | requests.cpu is 500m, which is above
+            runAsUser=0                        | runAsUser
+            runAsGroup=kafka                   | runAsGroup
+            skipPodChecks=yes                  | skipPodChecks
             fullnameOverride=Kafka             | another fullnameOverride
             env[0].name=CLUSTER_ID             | must not have CLUSTER_ID
             env[0].name=KAFKA_LOG_DIRS         | must not have KAFKA_LOG_DIRS

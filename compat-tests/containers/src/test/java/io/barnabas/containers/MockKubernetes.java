@@ -23,6 +23,7 @@ final class MockKubernetes implements AutoCloseable {
                 - {name: policy, versions: [{groupVersion: policy/v1, version: v1}]}
             /api/v1:
               resources:
+                - {name: pods, kind: Pod, namespaced: true}
                 - {name: services, kind: Service, namespaced: true}
                 - {name: configmaps, kind: ConfigMap, namespaced: true}
             /apis/apps/v1:

@@ -28,6 +28,7 @@ final class Pods implements AutoCloseable {
     private static final String SUBNET = "198.18.29.";
 
     private static final int CONFIG_MAP_MODE = 0644;
+    private static final int IMAGE_USER = 1000;
 
     private final String network = "pods-" + UUID.randomUUID().toString().substring(0, 8);
     private final Path dir;
@@ -157,8 +158,23 @@ final class Pods implements AutoCloseable {
     private String mount(JsonNode mount, int pod) throws IOException {
         var path = mount.path("mountPath").asText();
         if (mount.path("name").equals(chart.statefulSet().at("/spec/volumeClaimTemplates/0/metadata/name"))) {
-            volumes.add(container(pod));
-            return "--volume=" + container(pod) + ":" + path;
+            var option = "--volume=" + container(pod) + ":" + path;
+            // A new volume belongs to the image's user. The image has no chgrp with which to do what fsGroup does.
+            if (volumes.add(container(pod))
+                    && spec().at("/securityContext/runAsUser").asInt() != IMAGE_USER) {
+                Ended.run(
+                                "docker",
+                                "run",
+                                "--rm",
+                                "--network=none",
+                                option,
+                                broker().path("image").asText(),
+                                "chmod",
+                                "777",
+                                path)
+                        .output();
+            }
+            return option;
         }
         for (var volume : spec().path("volumes")) {
             if (volume.path("name").equals(mount.path("name"))) {

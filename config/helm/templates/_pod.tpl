@@ -1,0 +1,148 @@
+{{/* Kubernetes replaces the pods whenever this changes. */}}
+{{- define "barnabas.podTemplate" -}}
+{{- $name := include "barnabas.name" . -}}
+metadata:
+  labels:
+    {{- include "barnabas.selector" . | nindent 4 }}
+    {{- with .Values.podLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  annotations:
+    barnabas/config: {{ print (include "barnabas.serverProperties" .) (.Files.Get "files/start.sh") | sha256sum | quote }}
+    {{- with .Values.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  automountServiceAccountToken: false
+  # A service named kafka would set KAFKA_PORT and more, about which the image warns.
+  enableServiceLinks: false
+  terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
+  securityContext:
+    runAsNonRoot: true
+    {{- /* With --reuse-values, the values of an older chart lack both. */}}
+    {{- $user := include "barnabas.text" (.Values.runAsUser | default 1000) }}
+    {{- $group := include "barnabas.text" (hasKey .Values "runAsGroup" | ternary .Values.runAsGroup 1000) }}
+    {{- if ne $user "auto" }}
+    runAsUser: {{ $user }}
+    {{- end }}
+    {{- if ne $group "auto" }}
+    runAsGroup: {{ $group }}
+    fsGroup: {{ $group }}
+    {{- end }}
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile:
+      type: RuntimeDefault
+  {{- with .Values.image.pullSecrets }}
+  imagePullSecrets:
+    {{- range . }}
+    - name: {{ quote . }}
+    {{- end }}
+  {{- end }}
+  {{- range $key := list "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" "affinity" }}
+  {{- with get $.Values $key }}
+  {{ $key }}:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- end }}
+  {{- if not .Values.affinity }}
+  affinity:
+    podAntiAffinity:
+      preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          podAffinityTerm:
+            topologyKey: kubernetes.io/hostname
+            labelSelector:
+              matchLabels:
+                {{- include "barnabas.selector" . | nindent 16 }}
+  {{- end }}
+  containers:
+    - name: barnabas
+      image: {{ include "barnabas.image" . | quote }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      command: [bash, /mnt/shared/config/start.sh]
+      terminationMessagePolicy: FallbackToLogsOnError
+      env:
+        - name: POD_NAME
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.name
+        - name: POD_DOMAIN
+          value: {{ include "barnabas.podDomain" . }}
+        - name: CONTROLLERS
+          value: {{ int .Values.controllers | quote }}
+        # These two are for `kubectl exec POD -- barnabas ...`.
+        - name: BARNABAS_SERVER
+          value: {{ include "barnabas.clientHost" . }}:9092
+        - name: BARNABAS_COMMAND_CONFIG
+          value: /mnt/shared/config/admin.properties
+        {{- range .Values.env }}
+        - name: {{ quote .name }}
+          {{- if not (kindIs "invalid" .value) }}
+          value: {{ include "barnabas.text" .value | quote }}
+          {{- end }}
+          {{- with .valueFrom }}
+          valueFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+        {{- end }}
+      ports:
+        - {name: client, containerPort: 9092}
+        - {name: controller, containerPort: 9093}
+        - {name: broker, containerPort: 9094}
+        - {name: admin, containerPort: {{ ternary 9644 9645 (empty .Values.tls.secretName) }}}
+      # /healthz passes while a node recovers its logs or waits for others, so this only waits for the JVM.
+      startupProbe:
+        exec:
+          command: [/etc/kafka/docker/healthy, healthz]
+        periodSeconds: 2
+        timeoutSeconds: 6
+        failureThreshold: 90
+      livenessProbe:
+        exec:
+          command: [/etc/kafka/docker/healthy, healthz]
+        periodSeconds: 10
+        timeoutSeconds: 6
+        failureThreshold: 6
+      readinessProbe:
+        exec:
+          command: [/etc/kafka/docker/healthy, insyncz]
+        periodSeconds: 3
+        timeoutSeconds: 6
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities:
+          drop: [ALL]
+      {{- with .Values.resources }}
+      resources:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      volumeMounts:
+        - {name: data, mountPath: /var/lib/kafka/data}
+        - {name: config, mountPath: /mnt/shared/config, readOnly: true}
+        - {name: generated, mountPath: /opt/kafka/config}
+        - {name: tmp, mountPath: /tmp}
+        {{- range $secret := list "tls" "users" }}
+        {{- if (get $.Values $secret).secretName }}
+        - {name: {{ $secret }}, mountPath: /mnt/{{ $secret }}, readOnly: true}
+        {{- end }}
+        {{- end }}
+  volumes:
+    - name: config
+      configMap:
+        name: {{ $name }}
+    # In memory, because it has passwords.
+    - name: generated
+      emptyDir:
+        medium: Memory
+    - name: tmp
+      emptyDir: {}
+    {{- range $secret := list "tls" "users" }}
+    {{- with (get $.Values $secret).secretName }}
+    - name: {{ $secret }}
+      secret:
+        secretName: {{ quote . }}
+        defaultMode: 288 # 0440
+    {{- end }}
+    {{- end }}
+{{- end }}
