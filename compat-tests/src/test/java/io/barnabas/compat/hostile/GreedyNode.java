@@ -1,6 +1,8 @@
 package io.barnabas.compat.hostile;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +120,18 @@ final class GreedyNode implements AutoCloseable {
         awaitService();
     }
 
+    /** Keeps the output of the process that has ended beside that of the next. */
+    void restartIfEnded() {
+        try {
+            if (!broker.isRunning() || !fatalLines().isEmpty()) {
+                Files.move(broker.output(), broker.output().resolveSibling("ended-" + broker.pid() + ".log"));
+                restart();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void awaitService() {
         try (var other = logIn(OTHER)) {
             awaitSuccess("a write", () -> other.errorOf(produce(), 9));
@@ -155,16 +169,18 @@ final class GreedyNode implements AutoCloseable {
     }
 
     void assertAlive() {
-        try (var lines = Files.lines(broker.output())) {
-            assertEquals(
-                    List.of(),
-                    lines.filter(line -> line.contains("OutOfMemoryError") || line.contains("StackOverflowError"))
-                            .limit(1)
-                            .toList());
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
+        assertEquals(List.of(), fatalLines());
         assertTrue(broker.isRunning(), "the node has ended");
+    }
+
+    private List<String> fatalLines() {
+        try (var lines = Files.lines(broker.output(), StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.contains("OutOfMemoryError") || line.contains("StackOverflowError"))
+                    .limit(1)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static ApiMessage produce() {

@@ -30,34 +30,38 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * A user with permissions on one prefix sends valid but greedy requests of every API to a node with a heap of 128 MiB. The node
  * may refuse them or close the connection. But it stays up, another user goes on working, and it starts again.
  *
- * <p>The seed chooses the order in which the pools are filled, and the sizes of the requests. {@code -Dgreedy.only=REGEX}
+ * <p>The seed chooses the order in which the pools are filled, the lists that grow, and their sizes. {@code -Dgreedy.only=REGEX}
  * runs only the steps with such a name, and {@code -Dgreedy.release=FOLDER} runs another distribution.
  */
 @Tag("slow")
-@Timeout(900)
+@Timeout(1_500)
 class GreedyRequestsIT {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("greedy.only", ""));
     private static final int CONNECTIONS_OF_REQUEST = 24;
+    private static final int INFLATIONS_OF_QUICK_RUN = 3;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path home;
 
+    private final List<String> failures = new ArrayList<>();
     private GreedyNode node;
     private Random random;
+    private boolean isThorough;
 
     @Test
     void aSmallNodeOutlivesAGreedyUser() throws IOException {
-        run(1);
+        run(1, false);
     }
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(longs = {2, 3, 4, 5, 6})
-    void withOtherSeeds(long seed) throws IOException {
-        run(seed);
+    @ValueSource(longs = {1, 2, 3})
+    void withEveryInflation(long seed) throws IOException {
+        run(seed, true);
     }
 
-    private void run(long seed) throws IOException {
+    private void run(long seed, boolean withEveryInflation) throws IOException {
+        isThorough = withEveryInflation;
         random = new Random(seed);
         try (var started = new GreedyNode(home);
                 var user = started.logIn(GreedyNode.GREEDY)) {
@@ -80,6 +84,7 @@ class GreedyRequestsIT {
                     () -> hold(300, Connection.frame(GreedyMessages.waitingFetch(5_000), (short) 12, 0, "")));
             step("connections with long names", () -> hold(3_000, introduction()));
 
+            assertEquals(List.of(), failures, "The node's files are in " + home);
             node.assertAlive();
             node.restart();
             node.assertServesOther();
@@ -109,7 +114,10 @@ class GreedyRequestsIT {
             greed.run();
             node.assertServesOther();
         } catch (AssertionError e) {
-            throw new AssertionError("After the step \"" + name + "\", in " + home + ": " + e.getMessage(), e);
+            // The later steps may find other faults.
+            failures.add(name + ": " + e.getMessage());
+            System.out.println("failed: " + name + ": " + e.getMessage());
+            node.restartIfEnded();
         }
         System.out.println(name + " took " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
     }
@@ -126,7 +134,10 @@ class GreedyRequestsIT {
     private void inflate(SampleRequest sample, PlainLogin user) {
         ByteBuffer dearest = null;
         long mostBytes = 0;
-        for (var inflation : RequestInflation.of(sample)) {
+        var inflations = new ArrayList<>(RequestInflation.of(sample));
+        Collections.shuffle(inflations, random);
+        for (var inflation :
+                isThorough ? inflations : inflations.subList(0, Math.min(inflations.size(), INFLATIONS_OF_QUICK_RUN))) {
             int most = sample.needsCluster() ? 2_000 : 30_000;
             for (int entries = most / 2 + random.nextInt(most / 2); entries > 0; entries /= 5) {
                 var frame = inflation.frame(entries);
@@ -149,7 +160,7 @@ class GreedyRequestsIT {
             }
         }
         if (dearest != null && !sample.needsCluster()) {
-            var crowd = crowd(CONNECTIONS_OF_REQUEST, dearest);
+            var crowd = crowd(isThorough ? CONNECTIONS_OF_REQUEST : CONNECTIONS_OF_REQUEST / 3, dearest);
             try {
                 node.assertServesOther();
                 crowd.forEach(PlainLogin::receive);

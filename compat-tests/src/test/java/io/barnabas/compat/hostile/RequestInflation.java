@@ -5,6 +5,7 @@ import java.lang.reflect.ParameterizedType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -22,6 +23,7 @@ import org.apache.kafka.common.protocol.Message;
  */
 record RequestInflation(SampleRequest sample, List<Field> path, Kind kind) {
     private static final int LONG_NAME_CHARS = 30_000;
+    private static final int MAX_EQUAL_KEYS = 1_500;
 
     enum Kind {
         /** The same entry again and again. The response may be much larger than the request. */
@@ -89,13 +91,15 @@ record RequestInflation(SampleRequest sample, List<Field> path, Kind kind) {
         var first = old == null || old.isEmpty()
                 ? example(entryType(field))
                 : old.iterator().next();
-        var list = (Collection<Object>) (field.getType() == List.class ? new ArrayList<>() : create(field.getType()));
         boolean isKeyed = field.getType() != List.class;
+        var list = (Collection<Object>) (isKeyed ? keyedList(field.getType(), entries) : new ArrayList<>());
+        var keys = new HashSet<Integer>();
         // Kafka's keyed collections take quadratic time for equal keys.
-        int count = isKeyed && kind == Kind.REPEATED ? Math.min(entries, 2_000) : entries;
-        for (int i = 0; i < count; i++) {
-            var entry = first instanceof Message message ? message.duplicate() : first;
-            list.add(kind == Kind.REPEATED ? entry : varied(entry, i));
+        for (int i = 0; i < entries && i - keys.size() < MAX_EQUAL_KEYS; i++) {
+            var copy = first instanceof Message message ? message.duplicate() : first;
+            var entry = kind == Kind.REPEATED ? copy : varied(copy, i);
+            keys.add(isKeyed ? entry.hashCode() : i);
+            list.add(entry);
         }
         MessageFields.set(owner, field, list);
     }
@@ -114,6 +118,14 @@ record RequestInflation(SampleRequest sample, List<Field> path, Kind kind) {
             }
         }
         return create(type);
+    }
+
+    private static Object keyedList(Class<?> type, int capacity) {
+        try {
+            return type.getConstructor(int.class).newInstance(capacity);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static Object create(Class<?> type) {
@@ -135,7 +147,7 @@ record RequestInflation(SampleRequest sample, List<Field> path, Kind kind) {
                 if (field.getType() == int.class && field.getName().matches("partition|partitionIndex|index")) {
                     MessageFields.set(entry, field, number);
                 } else if (field.getType() == Uuid.class && !Uuid.ZERO_UUID.equals(MessageFields.get(entry, field))) {
-                    MessageFields.set(entry, field, new Uuid(1, number + 1L));
+                    MessageFields.set(entry, field, new Uuid(1, Integer.toUnsignedLong((number + 1) * 0x9e3779b9)));
                 }
             }
         }
@@ -152,7 +164,9 @@ record RequestInflation(SampleRequest sample, List<Field> path, Kind kind) {
 
     /** Keeps the beginning, for which the user has permissions. */
     private String renamed(String name, int number) {
-        return name + "-" + number + (kind == Kind.LONG_NAMES ? "x".repeat(LONG_NAME_CHARS) : "");
+        // Consecutive numbers would give hash codes that crowd in a keyed collection.
+        return name + "-" + Integer.toHexString(number * 0x9e3779b9)
+                + (kind == Kind.LONG_NAMES ? "x".repeat(LONG_NAME_CHARS) : "");
     }
 
     @Override

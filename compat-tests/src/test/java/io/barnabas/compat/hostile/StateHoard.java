@@ -132,7 +132,7 @@ record StateHoard(String name, int steps, Step step) {
                 of("topics with long names", 200, 7, n -> GreedyMessages.createTopics(names("topic", n, 100, 240), 1)),
                 of("partitions", 200, 3, n -> GreedyMessages.createPartitions(TOPIC, PARTITIONS + 100 * (n + 1))),
                 of("automatic topics", 20, 12, n -> new MetadataRequestData()
-                        .setTopics(names("auto", n, 100, 240).stream()
+                        .setTopics(names("auto", n, 10_000, 0).stream()
                                 .map(name -> new MetadataRequestData.MetadataRequestTopic().setName(name))
                                 .toList())),
                 of("delegation tokens", 10_000, 3, n -> GreedyMessages.createToken(32)));

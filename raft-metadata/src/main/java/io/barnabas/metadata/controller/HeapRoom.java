@@ -19,7 +19,7 @@ final class HeapRoom {
     private final Map<Integer, Integer> added = new HashMap<>();
     private final SettingsRoom settings;
     /** Null if the requester has the right to all topics. */
-    private final UserPartitions ofUser;
+    private final UserShare ofUser;
 
     private long topics;
     private long partitions;
@@ -34,7 +34,7 @@ final class HeapRoom {
         topics = image.topics().size();
         partitions = image.topics().partitionCount();
         settings = new SettingsRoom(image, ofController, scope);
-        ofUser = scope.topics() == null ? null : new UserPartitions(image, ofController, scope.topics());
+        ofUser = scope.topics() == null ? null : UserPartitions.share(image, ofController, scope);
     }
 
     /** The room for the configs of new topics. */
@@ -65,12 +65,16 @@ final class HeapRoom {
         if (isNecessary || ofUser == null) {
             return add(gains, nextTopics, nextPartitions, isNecessary);
         }
-        var refusal = ofUser.refusal(newTopics, records.size(), gains);
+        var more = new OwnedAmount();
+        more.topics = newTopics;
+        more.partitions = records.size();
+        more.replicas.putAll(gains);
+        var refusal = ofUser.refusal(more);
         if (refusal == null) {
             refusal = add(gains, nextTopics, nextPartitions, false);
         }
         if (refusal == null) {
-            ofUser.add(newTopics, records.size(), gains);
+            ofUser.add(more);
         }
         return refusal;
     }

@@ -8,7 +8,15 @@ import java.util.function.Predicate;
  *
  * @param topics null if the client has the permission on all topics
  * @param groups null if the client has the permission on all groups
+ * @param holdings the same object for all requests of a user, which saves counting
  */
-public record RequesterScope(Predicate<String> topics, Predicate<String> groups) {
-    public static final RequesterScope EVERYTHING = new RequesterScope(null, null);
+public record RequesterScope(Predicate<String> topics, Predicate<String> groups, UserHoldings holdings) {
+    public static final RequesterScope EVERYTHING = new RequesterScope(null, null, null);
+
+    /** What the controller remembers about one user. */
+    public static final class UserHoldings {
+        final OwnedAmount partitions = new OwnedAmount();
+        final OwnedAmount topicConfigs = new OwnedAmount();
+        final OwnedAmount groupConfigs = new OwnedAmount();
+    }
 }

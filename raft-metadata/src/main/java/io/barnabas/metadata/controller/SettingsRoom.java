@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.HeapWeight;
@@ -23,10 +24,7 @@ final class SettingsRoom {
 
     private final MetadataImage image;
     private final RequesterScope scope;
-    /** The requester's configs in the image. */
-    private final Map<ResourceType, Long> ownBytes = new EnumMap<>(ResourceType.class);
-
-    private final Map<ResourceType, Long> addedBytes = new EnumMap<>(ResourceType.class);
+    private final Map<ResourceType, UserShare> shares = new EnumMap<>(ResourceType.class);
 
     /** The node with the least room. */
     private String node = "the active controller";
@@ -116,22 +114,34 @@ final class SettingsRoom {
 
     private Refusal addOfUser(ResourceType type, long growth) {
         var isOwn = type == ResourceType.TOPIC ? scope.topics() : scope.groups();
-        long most = smallest.maxSettingsBytesOfUser();
-        long added = addedBytes.getOrDefault(type, 0L) + growth;
-        // Counting asks the authorizer about each resource. That is not necessary while all configs together fit.
-        if (isOwn != null && growth > 0 && image.configs().heapBytes() + added > most) {
-            long own = added
-                    + ownBytes.computeIfAbsent(type, first -> image.configs().heapBytes(type, isOwn));
-            if (own > most) {
-                var kind = type.name().toLowerCase(Locale.ROOT);
-                return beyondShare("The configs of the " + kind + "s that this user may change", own, "Delete");
-            }
+        if (isOwn == null || growth <= 0) {
+            return add(growth, maxBytes);
         }
-        var refusal = add(growth, maxBytes);
+        var share = shares.computeIfAbsent(type, first -> share(type, isOwn));
+        var more = new OwnedAmount();
+        more.configBytes = growth;
+        var refusal = share.refusal(more);
         if (refusal == null) {
-            addedBytes.put(type, added);
+            refusal = add(growth, maxBytes);
+        }
+        if (refusal == null) {
+            share.add(more);
         }
         return refusal;
+    }
+
+    private UserShare share(ResourceType type, Predicate<String> isOwn) {
+        var all = new OwnedAmount();
+        all.configBytes = image.configs().heapBytes();
+        var what = "The configs of the " + type.name().toLowerCase(Locale.ROOT) + "s that this user may change";
+        return new UserShare(
+                image.index(),
+                all,
+                type == ResourceType.TOPIC ? scope.holdings().topicConfigs : scope.holdings().groupConfigs,
+                own -> own.configBytes = image.configs().heapBytes(type, isOwn),
+                own -> own.configBytes > smallest.maxSettingsBytesOfUser()
+                        ? beyondShare(what, own.configBytes, "Delete")
+                        : null);
     }
 
     Refusal addToken(DelegationTokenRecord token) {

@@ -1,82 +1,56 @@
 package io.barnabas.metadata.controller;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Predicate;
 
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 
-/**
- * Keeps a client whose permissions are confined to some topics within its share of each heap, so that it cannot take the room of
- * all other users. An object counts what one request adds.
- */
+/** One user's share of the partitions: a part of the heap of each node. */
 final class UserPartitions {
-    private final MetadataImage image;
-    private final PartitionHeap ofController;
-    private final Predicate<String> isOwn;
-    private final Map<Integer, Integer> replicas = new HashMap<>();
-    private long topics;
-    private long partitions;
-    private boolean hasCountedImage;
+    private UserPartitions() {}
 
-    UserPartitions(MetadataImage image, PartitionHeap ofController, Predicate<String> isOwn) {
-        this.image = image;
-        this.ofController = ofController;
-        this.isOwn = isOwn;
+    static UserShare share(MetadataImage image, PartitionHeap ofController, RequesterScope scope) {
+        var all = new OwnedAmount();
+        all.topics = image.topics().size();
+        all.partitions = image.topics().partitionCount();
+        image.cluster()
+                .brokers()
+                .forEach(broker -> all.replicas.put(broker.id(), image.topics().replicasOn(broker.id())));
+        return new UserShare(
+                image.index(),
+                all,
+                scope.holdings().partitions,
+                own -> count(image, scope.topics(), own),
+                own -> excess(image, ofController, own));
     }
 
-    /**
-     * Returns null if the client may add these.
-     *
-     * @param gains the new replicas of each broker of the cluster
-     */
-    Refusal refusal(int newTopics, int newPartitions, Map<Integer, Integer> gains) {
-        // Counting asks the authorizer about each topic. That is not necessary while all topics together fit.
-        if (!hasCountedImage && excess(newTopics, newPartitions, gains) != null) {
-            countImage();
+    private static void count(MetadataImage image, Predicate<String> isOwn, OwnedAmount own) {
+        for (var topic : image.topics().all()) {
+            if (isOwn.test(topic.name())) {
+                own.topics++;
+                own.partitions += topic.partitionCount();
+                for (var partition : topic.partitions()) {
+                    partition.replicas().forEach(broker -> own.replicas.merge(broker, 1, Integer::sum));
+                }
+            }
         }
-        return excess(newTopics, newPartitions, gains);
     }
 
-    void add(int newTopics, int newPartitions, Map<Integer, Integer> gains) {
-        topics += newTopics;
-        partitions += newPartitions;
-        gains.forEach((broker, gain) -> replicas.merge(broker, gain, Integer::sum));
-    }
-
-    private Refusal excess(int newTopics, int newPartitions, Map<Integer, Integer> gains) {
-        var all = image.topics();
-        long nextTopics = topics + newTopics + (hasCountedImage ? 0 : all.size());
-        long nextPartitions = partitions + newPartitions + (hasCountedImage ? 0 : all.partitionCount());
-        if (ofController.maxReplicasOfUser(nextTopics, nextPartitions) < 0) {
-            return beyondShare(nextPartitions + " partitions", "the active controller", ofController);
+    private static Refusal excess(MetadataImage image, PartitionHeap ofController, OwnedAmount own) {
+        if (ofController.maxReplicasOfUser(own.topics, own.partitions) < 0) {
+            return beyondShare(own.partitions + " partitions", "the active controller", ofController);
         }
-        for (var gain : gains.entrySet()) {
-            int id = gain.getKey();
-            var heap = PartitionHeap.of(image.cluster().broker(id));
-            long next =
-                    (long) replicas.getOrDefault(id, 0) + gain.getValue() + (hasCountedImage ? 0 : all.replicasOn(id));
-            if (heap != null && next > heap.maxReplicasOfUser(nextTopics, nextPartitions)) {
+        for (var broker : image.cluster().brokers()) {
+            var heap = PartitionHeap.of(broker);
+            int replicas = own.replicas.getOrDefault(broker.id(), 0);
+            if (heap != null && replicas > heap.maxReplicasOfUser(own.topics, own.partitions)) {
                 return beyondShare(
-                        nextPartitions + " partitions, with " + next + " replicas on broker " + id,
+                        own.partitions + " partitions, with " + replicas + " replicas on broker " + broker.id(),
                         "that broker",
                         heap);
             }
         }
         return null;
-    }
-
-    private void countImage() {
-        hasCountedImage = true;
-        for (var topic : image.topics().all()) {
-            if (isOwn.test(topic.name())) {
-                topics++;
-                partitions += topic.partitionCount();
-                topic.partitions()
-                        .forEach(partition -> partition.replicas().forEach(id -> replicas.merge(id, 1, Integer::sum)));
-            }
-        }
     }
 
     private static Refusal beyondShare(String amount, String node, PartitionHeap heap) {

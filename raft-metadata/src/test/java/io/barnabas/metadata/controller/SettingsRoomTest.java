@@ -1,10 +1,13 @@
 package io.barnabas.metadata.controller;
 
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -47,6 +50,8 @@ class SettingsRoomTest {
     private static final RequesterScope ALL = RequesterScope.EVERYTHING;
 
     private final Deciders deciders = new Deciders();
+    private final Map<String, RequesterScope.UserHoldings> holdings = new HashMap<>();
+    private int namesAsked;
     private MetadataImage image = Deciders.cluster(1).apply(registration(2, 32));
 
     private static RegisterBrokerRecord registration(int broker, long heapMib) {
@@ -59,12 +64,18 @@ class SettingsRoomTest {
         return record;
     }
 
-    private static RequesterScope of(String prefix) {
-        return new RequesterScope(name -> name.startsWith(prefix), name -> name.startsWith(prefix));
+    private RequesterScope of(String prefix) {
+        Predicate<String> isOwn = name -> {
+            namesAsked++;
+            return name.startsWith(prefix);
+        };
+        return new RequesterScope(
+                isOwn, isOwn, holdings.computeIfAbsent(prefix, first -> new RequesterScope.UserHoldings()));
     }
 
     private <R> R commit(Decision<R> decision) {
-        image = image.applyAll(decision.records());
+        image = image.applyAll(decision.records())
+                .at(image.index() + Math.min(1, decision.records().size()));
         return decision.response();
     }
 
@@ -246,6 +257,16 @@ class SettingsRoomTest {
                         .errorCode());
         assertEquals(0, createTopic(of("other-"), "other-1", 400, null));
         assertEquals(0, createTopic(ALL, "app-of-administrator", 700, null));
+    }
+
+    @Test
+    void inALargeClusterAUsersTopicsAreNotCountedForEachRequest() {
+        IntStream.range(0, 500).forEach(i -> assertEquals(0, createTopic(ALL, "t" + i, 1, null)));
+        IntStream.range(0, 100).forEach(i -> assertEquals(0, createTopic(of("app-"), "app-" + i, 1, null)));
+        assertEquals(500, namesAsked);
+
+        IntStream.range(0, 100).forEach(i -> assertEquals(REFUSED, createTopic(of("app-"), "app-large", 400, null)));
+        assertEquals(500 + 600, namesAsked);
     }
 
     @Test

@@ -34,6 +34,9 @@ public final class AutoTopics {
     private static final long SAID_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_REFUSALS = 1_000;
     /** The controller uses its default for a value of −1. */
+    /** Further topics are created when the client asks again. The controller's queue must keep room for heartbeats. */
+    private static final int MAX_IN_PROGRESS_OF_USER = 1_000;
+
     private static final int UNSET = -1;
 
     private static final RequestContext OF_NODE =
@@ -44,6 +47,8 @@ public final class AutoTopics {
     private final Clock clock;
     private final Map<String, CompletableFuture<Void>> inProgress = new ConcurrentHashMap<>();
     private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
+
+    private final Map<String, Integer> inProgressOfUser = new ConcurrentHashMap<>();
 
     public AutoTopics(Forwarding forwarding, BrokerConfig config, Clock clock) {
         this.forwarding = forwarding;
@@ -72,7 +77,21 @@ public final class AutoTopics {
                         .name(topic)
                         .numPartitions(ifSet("num.partitions"))
                         .replicationFactor((short) ifSet("default.replication.factor"));
-        return create(client.causing(ApiKey.CREATE_TOPICS), settings);
+        var user = client.principal().text();
+        if (inProgressOfUser.merge(user, 1, Integer::sum) > MAX_IN_PROGRESS_OF_USER) {
+            endOne(user);
+            return CompletableFuture.completedFuture(null);
+        }
+        var underWay = inProgress.get(topic);
+        if (underWay != null) {
+            endOne(user);
+            return underWay;
+        }
+        return create(client.causing(ApiKey.CREATE_TOPICS), settings).whenComplete((done, failure) -> endOne(user));
+    }
+
+    private void endOne(String user) {
+        inProgressOfUser.computeIfPresent(user, (same, count) -> count == 1 ? null : count - 1);
     }
 
     /** As in Kafka, a key in this broker's configuration overrides the controller's, but only for automatic creation. */

@@ -3,8 +3,10 @@ package io.barnabas.broker.handler.config;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.ConfigDescription;
@@ -14,6 +16,7 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
@@ -37,6 +40,9 @@ import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsSynon
  * resource succeeds or fails on its own.
  */
 final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
+    /** No larger response is sent, so it is not built either. */
+    private static final long MAX_BYTES = Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 16);
+
     private final NodeConfig config;
     private final Cluster cluster;
 
@@ -68,7 +74,7 @@ final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
         // If a request names a resource many times, the resource is described only once, and each entry gets the same
         // result.
         var described = new HashMap<DescribeConfigsResource, DescribeConfigsResult>();
-        var current = new Current(cluster.image(), config);
+        var current = new Current(cluster.image(), config, request.includeSynonyms());
         for (var resource : request.resources()) {
             var type = ResourceType.of(resource.resourceType());
             var access = ConfigAccess.check(context, Operation.DESCRIBE_CONFIGS, type, resource.resourceName());
@@ -76,47 +82,56 @@ final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
                 refused.add(failed(resource, access));
                 continue;
             }
-            response.results()
-                    .add(described.computeIfAbsent(resource, each -> result(current, each, request.includeSynonyms())));
+            response.results().add(described.computeIfAbsent(resource, each -> result(current, each)));
+            if (current.bytes > MAX_BYTES) {
+                return CompletableFuture.failedFuture(new CloseConnection("the response to " + context.describe()
+                        + " would have more than " + MAX_BYTES + " bytes. Ask for fewer resources at once"));
+            }
         }
         response.results().addAll(refused);
         return CompletableFuture.completedFuture(response);
     }
 
     /**
-     * The configs while one request is handled. A request may name the broker many times, each time with other keys, so
-     * the hundreds of configs of the broker are computed only once.
+     * The configs while one request is handled. A request may name a resource many times, each time with other keys, and
+     * most of the configs of different resources are equal. So each is computed and kept only once.
      */
     private static final class Current {
         private final MetadataImage image;
         private final ConfigDescription description;
-        private List<DescribedConfig> ofBroker;
-        private List<DescribedConfig> defaults;
+        private final boolean withSynonyms;
+        private final Map<String, List<DescribeConfigsResourceResult>> byResource = new HashMap<>();
+        private final Map<DescribeConfigsResourceResult, DescribeConfigsResourceResult> distinct = new HashMap<>();
+        /** The response has at least this size. */
+        private long bytes;
 
-        Current(MetadataImage image, NodeConfig config) {
+        Current(MetadataImage image, NodeConfig config, boolean withSynonyms) {
             this.image = image;
             this.description = new ConfigDescription(config.at(image));
+            this.withSynonyms = withSynonyms;
         }
 
-        List<DescribedConfig> ofBroker() {
-            ofBroker = ofBroker == null ? description.broker() : ofBroker;
-            return ofBroker;
-        }
-
-        List<DescribedConfig> defaults() {
-            defaults = defaults == null ? description.brokerDefaults() : defaults;
-            return defaults;
+        /** Topics, groups and subscriptions without configs of their own are all alike. */
+        List<DescribeConfigsResourceResult> of(
+                ResourceType type, String name, Supplier<List<DescribedConfig>> configs) {
+            boolean isPlain = type != ResourceType.BROKER
+                    && image.configs().of(type, name).isEmpty();
+            return byResource.computeIfAbsent(isPlain ? type.name() : type + " " + name, first -> configs.get().stream()
+                    .map(entry -> distinct.computeIfAbsent(toMessage(entry, withSynonyms), message -> message))
+                    .toList());
         }
     }
 
-    private DescribeConfigsResult result(Current current, DescribeConfigsResource resource, boolean withSynonyms) {
+    private DescribeConfigsResult result(Current current, DescribeConfigsResource resource) {
         var result = new DescribeConfigsResult()
                 .resourceType(resource.resourceType())
                 .resourceName(resource.resourceName());
         try {
             for (var entry : describe(current, resource)) {
                 if (isWanted(resource, entry.name())) {
-                    result.configs().add(toMessage(entry, withSynonyms));
+                    result.configs().add(entry);
+                    current.bytes += entry.name().length()
+                            + (entry.value() == null ? 0 : entry.value().length());
                 }
             }
         } catch (Refused e) {
@@ -130,7 +145,7 @@ final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
         return names == null || names.isEmpty() || names.contains(name);
     }
 
-    private List<DescribedConfig> describe(Current current, DescribeConfigsResource resource) {
+    private List<DescribeConfigsResourceResult> describe(Current current, DescribeConfigsResource resource) {
         var image = current.image;
         var description = current.description;
         var type = ResourceType.of(resource.resourceType());
@@ -145,11 +160,11 @@ final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
                 if (image.topics().byName(name) == null) {
                     throw new Refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "");
                 }
-                return description.topic(own);
+                return current.of(type, name, () -> description.topic(own));
             }
             case BROKER -> {
                 if (name.isEmpty()) {
-                    return current.defaults();
+                    return current.of(type, name, description::brokerDefaults);
                 }
                 if (brokerId(name) != cluster.brokerId()) {
                     throw new Refused(
@@ -157,7 +172,8 @@ final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
                             "Unexpected broker id, expected " + cluster.brokerId() + " or empty string, but received "
                                     + name);
                 }
-                return current.ofBroker();
+                // The id may be written in many ways, such as 01.
+                return current.of(type, Integer.toString(cluster.brokerId()), description::broker);
             }
             case BROKER_LOGGER -> {
                 if (name.isEmpty()) {
@@ -168,19 +184,19 @@ final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
                             ErrorCode.INVALID_REQUEST,
                             "Unexpected broker id, expected " + cluster.brokerId() + " but received " + name);
                 }
-                return loggers();
+                return current.of(type, name, DescribeConfigsHandler::loggers);
             }
             case CLIENT_METRICS -> {
                 if (name.isEmpty()) {
                     throw new Refused(ErrorCode.INVALID_REQUEST, "Client metrics subscription name must not be empty");
                 }
-                return description.clientMetrics(own);
+                return current.of(type, name, () -> description.clientMetrics(own));
             }
             case GROUP -> {
                 if (name.isEmpty()) {
                     throw new Refused(ErrorCode.INVALID_REQUEST, "Group name must not be empty");
                 }
-                return description.group(own);
+                return current.of(type, name, () -> description.group(own));
             }
         }
         throw new IllegalStateException("Unhandled resource type " + type);

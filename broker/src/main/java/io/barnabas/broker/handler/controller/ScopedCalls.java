@@ -1,6 +1,8 @@
 package io.barnabas.broker.handler.controller;
 
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.client.access.Operation;
@@ -22,13 +24,25 @@ import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
  * The calls with which clients add to the metadata without a permission on the cluster. Each tells the controller how far the
  * client's permissions reach, so that one user cannot take the room of all others.
  */
-public record ScopedCalls(Controller controller) {
+public final class ScopedCalls {
     /** Only an ACL for all names matches this name. */
     private static final String ANY_NAME = "*";
 
+    private static final int MAX_REMEMBERED = 1_000;
+
+    private final Controller controller;
+    /** By principal. */
+    private final Map<String, RequesterScope.UserHoldings> holdings = new ConcurrentHashMap<>();
+
+    public ScopedCalls(Controller controller) {
+        this.controller = controller;
+    }
+
     public CompletionStage<CreateTopicsResponse> createTopics(RequestContext context, CreateTopicsRequest request) {
-        var scope = new RequesterScope(
-                context.allowsOnClusterQuietly(Operation.CREATE) ? null : topics(context, Operation.CREATE), null);
+        var scope = scope(
+                context,
+                context.allowsOnClusterQuietly(Operation.CREATE) ? null : topics(context, Operation.CREATE),
+                null);
         return new MutationCall<CreateTopicsRequest, CreateTopicsResponse>(
                         (asked, quota) -> controller.createTopics(asked, quota, scope))
                 .ask(context, request);
@@ -36,7 +50,7 @@ public record ScopedCalls(Controller controller) {
 
     public CompletionStage<CreatePartitionsResponse> createPartitions(
             RequestContext context, CreatePartitionsRequest request) {
-        var scope = new RequesterScope(topics(context, Operation.ALTER), null);
+        var scope = scope(context, topics(context, Operation.ALTER), null);
         return new MutationCall<CreatePartitionsRequest, CreatePartitionsResponse>(
                         (asked, quota) -> controller.createPartitions(asked, quota, scope))
                 .ask(context, request);
@@ -51,9 +65,21 @@ public record ScopedCalls(Controller controller) {
         return controller.incrementalAlterConfigs(request, ofConfigs(context));
     }
 
-    private static RequesterScope ofConfigs(RequestContext context) {
+    private RequesterScope ofConfigs(RequestContext context) {
         Predicate<String> groups = name -> context.allowsQuietly(Operation.ALTER_CONFIGS, ResourceType.GROUP, name);
-        return new RequesterScope(topics(context, Operation.ALTER_CONFIGS), groups.test(ANY_NAME) ? null : groups);
+        return scope(context, topics(context, Operation.ALTER_CONFIGS), groups.test(ANY_NAME) ? null : groups);
+    }
+
+    private RequesterScope scope(RequestContext context, Predicate<String> topics, Predicate<String> groups) {
+        if (topics == null && groups == null) {
+            return RequesterScope.EVERYTHING;
+        }
+        if (holdings.size() >= MAX_REMEMBERED) {
+            holdings.clear();
+        }
+        var user = context.principal().text();
+        return new RequesterScope(
+                topics, groups, holdings.computeIfAbsent(user, first -> new RequesterScope.UserHoldings()));
     }
 
     /** Null if the client may do this with every topic. */
