@@ -76,7 +76,9 @@ public final class SecurityWarnings {
 
     /** Such a key may demand client certificates. Nodes often share a file, so the listeners of others count too. */
     private static Optional<String> ofListenerPrefix(String key, BrokerConfig config) {
-        if (ConfigSynonyms.listenerBase(key) == null) {
+        // Without any login, keys of SASL are unused whatever their prefix, and another warning says that the node is
+        // open.
+        if (ConfigSynonyms.listenerBase(key) == null || (key.contains(".sasl.") && !config.isSecured())) {
             return Optional.empty();
         }
         var name = key.split("\\.", -1)[2];

@@ -81,7 +81,7 @@ final class Assertions {
         }
         var passphrase = PREFIX + "private.key.passphrase";
         var key = new Pem(read(PRIVATE_KEY), "The file in " + settings.nameOf(PRIVATE_KEY))
-                .privateKey(isRsa ? "RSA" : "EC", settings.text(passphrase), settings.nameOf(passphrase));
+                .privateKey(isRsa ? "RSA" : "EC", settings.password(passphrase), settings.nameOf(passphrase));
         try {
             var signature = Signature.getInstance(isRsa ? "SHA256withRSA" : "SHA256withECDSAinP1363Format");
             signature.initSign(key);
