@@ -110,6 +110,8 @@ class DifferentialIT {
                         ShareStateScenarios.all(),
                         DeadLetterScenarios.all(),
                         ReassignmentScenarios.all(),
+                        ZeroTopicIdScenarios.all(),
+                        ListedDifferenceScenarios.all(),
                         ConfigScenarios.all(),
                         BrokerConfigScenarios.all(),
                         LogConfigScenarios.all())

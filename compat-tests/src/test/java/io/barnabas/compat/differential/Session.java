@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.Product;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -27,6 +28,9 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /** Runs a scenario on one broker. It has a connection, unique topic names and a transcript. */
 public final class Session implements AutoCloseable {
     private final String name;
+    /** Null if the scenario is the same for both. */
+    private final Product product;
+
     private final int port;
     private final int controllerPort;
     private final Transcript transcript = new Transcript();
@@ -36,16 +40,17 @@ public final class Session implements AutoCloseable {
     private Connection toController;
 
     Session(String name, ChildBroker broker) {
-        this(name, broker.port(), broker.controllerPort());
+        this(name, broker.product(), broker.port(), broker.controllerPort());
     }
 
     /** A session that uses only the client listener. */
     Session(String name, int port) {
-        this(name, port, 0);
+        this(name, null, port, 0);
     }
 
-    private Session(String name, int port, int controllerPort) {
+    private Session(String name, Product product, int port, int controllerPort) {
         this.name = name;
+        this.product = product;
         this.port = port;
         this.controllerPort = controllerPort;
         connection = connect();
@@ -58,6 +63,11 @@ public final class Session implements AutoCloseable {
 
     public Transcript transcript() {
         return transcript;
+    }
+
+    /** Chooses what to expect where docs/compatibility.md lists a difference. */
+    <T> T expected(T ofKafka, T ofBarnabas) {
+        return product == Product.APACHE_KAFKA ? ofKafka : ofBarnabas;
     }
 
     public Connection connection() {

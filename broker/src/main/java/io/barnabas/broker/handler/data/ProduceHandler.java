@@ -191,10 +191,7 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
 
     /** The name of the topic; null if the topic id is unknown. */
     private String nameOf(TopicProduceData topic, short version) {
-        if (version < 13 || topic.topicId().equals(Uuid.ZERO)) {
-            return topic.name();
-        }
-        return cluster.topicName(topic.topicId());
+        return version < 13 ? topic.name() : cluster.topicName(topic.topicId());
     }
 
     /** The append to make; null if the partition's response is already an error. */
