@@ -16,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
@@ -129,7 +128,7 @@ final class BrokerNames implements AutoCloseable {
             if (response.statusCode() == 200) {
                 names.add("route " + route);
                 if (route.startsWith("/api/")) {
-                    findFields("json " + route.split("\\?", 0)[0] + " ", JSON.readTree(response.body()), names);
+                    JsonNames.add("json " + route.split("\\?", 0)[0] + " ", JSON.readTree(response.body()), names);
                 }
             }
         }
@@ -137,15 +136,17 @@ final class BrokerNames implements AutoCloseable {
             var line = "barnabas " + command + " --json --server " + broker.bootstrapServers();
             var outcome = build.run(folder, List.of(line.split(" ")));
             if (outcome.status() == 0) {
-                findFields("json barnabas " + command + " ", JSON.readTree(outcome.out()), names);
+                JsonNames.add("json barnabas " + command + " ", JSON.readTree(outcome.out()), names);
             }
         }
-        get("/metrics")
-                .body()
-                .lines()
+        addMetrics(get("/metrics").body(), names);
+        return names;
+    }
+
+    static void addMetrics(String page, Set<String> names) {
+        page.lines()
                 .filter(line -> !line.startsWith("#"))
                 .forEach(line -> names.add("metric " + withNamesOfLabels(line)));
-        return names;
     }
 
     private void findConfigKeys(Set<String> names) throws ExecutionException, InterruptedException {
@@ -156,16 +157,6 @@ final class BrokerNames implements AutoCloseable {
         try (var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
             admin.describeConfigs(resources).all().get().forEach((resource, config) -> config.entries()
                     .forEach(entry -> names.add("key " + resource.type() + " " + entry.name())));
-        }
-    }
-
-    private static void findFields(String path, JsonNode value, Set<String> names) {
-        if (value.isArray()) {
-            value.forEach(element -> findFields(path + "[]", element, names));
-        }
-        for (var field : value.properties()) {
-            names.add(path + "." + field.getKey());
-            findFields(path + "." + field.getKey(), field.getValue(), names);
         }
     }
 

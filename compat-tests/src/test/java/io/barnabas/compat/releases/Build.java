@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.programs.Outcome;
 
 /**
@@ -38,6 +40,14 @@ public record Build(Path distribution, Path junitClasses) {
                 "There is no distribution in " + target + ". Build it with: ./mvnw package -DskipTests");
     }
 
+    /** Makes a node run this build, and formats its directories with the build's own tool. */
+    void installOn(ChildBroker node) throws IOException, InterruptedException {
+        var file = node.configFile();
+        var format = List.of("kafka-storage.sh", "format", "-t", Product.CLUSTER_ID, "-c", file.toString());
+        check(run(file.getParent(), format), distribution + " could not format a node.");
+        node.install(distribution);
+    }
+
     /**
      * Runs a script of the distribution.
      *
@@ -48,6 +58,12 @@ public record Build(Path distribution, Path junitClasses) {
         line.set(0, distribution.resolve("bin").resolve(command.get(0)).toString());
         // Signal 0 does nothing. Even if a script took --help for an order to stop, the machine's brokers would go on.
         return run(folder, Map.of("SIGNAL", "0"), line);
+    }
+
+    static void check(Outcome outcome, String failure) {
+        if (outcome.status() != 0) {
+            throw new IllegalStateException(failure + "\n" + outcome.out() + outcome.err());
+        }
     }
 
     /** Runs a program with the JDK of the tests. */

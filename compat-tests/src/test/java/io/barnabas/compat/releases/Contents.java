@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
@@ -15,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -65,6 +67,9 @@ final class Contents {
             var id = group.groupId();
             facts.put("group " + id, group.type() + " " + group.protocol());
             resources.add(new ConfigResource(ConfigResource.Type.GROUP, id));
+            if (group.type().equals(Optional.of(GroupType.SHARE))) {
+                continue;
+            }
             admin.listConsumerGroupOffsets(id)
                     .partitionsToOffsetAndMetadata()
                     .get()

@@ -6,10 +6,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.FolderLock;
-import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.programs.Outcome;
 
 /**
@@ -18,7 +19,8 @@ import io.barnabas.compat.programs.Outcome;
  */
 enum Released {
     FIRST("f3ac3d9", "f3ac3d9a5dc6a152f18f8791416048cd605e9401"),
-    SECOND("9ded2140", "9ded21407a457e4ffbff7a37af77d6f061247f8e");
+    SECOND("9ded2140", "9ded21407a457e4ffbff7a37af77d6f061247f8e"),
+    THIRD("07406bf3", "07406bf383a00c7018b21950bcd32e428fddb6f9");
 
     private static final Path KEPT =
             Path.of(System.getProperty("releases.dir", "target/releases")).toAbsolutePath();
@@ -31,6 +33,10 @@ enum Released {
         this.commit = commit;
     }
 
+    static Released newest() {
+        return values()[values().length - 1];
+    }
+
     boolean hasClusters() {
         return this != FIRST;
     }
@@ -39,16 +45,13 @@ enum Released {
         return this != FIRST;
     }
 
-    /** Makes a node run this release, and formats its directories with the release's own tool. */
+    /** Whether it has what {@link ReleasedStates} creates: security, share and streams groups, migration and balance. */
+    boolean hasReleasedStates() {
+        return compareTo(THIRD) >= 0;
+    }
+
     void installOn(ChildBroker node) throws IOException, InterruptedException {
-        var build = build();
-        var file = node.configFile();
-        check(
-                build.run(
-                        file.getParent(),
-                        List.of("kafka-storage.sh", "format", "-t", Product.CLUSTER_ID, "-c", file.toString())),
-                "Release " + this + " could not format a node.");
-        node.install(build.distribution());
+        build().installOn(node);
     }
 
     @SuppressWarnings("try") // The lock only has to be held.
@@ -94,14 +97,17 @@ enum Released {
         } catch (IOException e) {
             throw new IllegalStateException(needsHistory, e);
         }
-        check(archived, needsHistory);
+        Build.check(archived, needsHistory);
         var sources = Files.createDirectory(work.resolve("sources"));
-        check(Build.run(sources, Map.of(), List.of("tar", "-xf", archive)), "Release " + this + " was not unpacked.");
+        Build.check(
+                Build.run(sources, Map.of(), List.of("tar", "-xf", archive)), "Release " + this + " was not unpacked.");
         return sources;
     }
 
     private Build compile(Path sources) throws IOException, InterruptedException {
-        var module = Files.isDirectory(sources.resolve("broker/junit")) ? "broker/junit" : "broker";
+        var modules = Stream.of("broker", "broker/tools", "broker/junit")
+                .filter(module -> Files.isDirectory(sources.resolve(module)))
+                .collect(Collectors.joining(","));
         var maven = List.of(
                 sources.resolve("mvnw").toString(),
                 "-B",
@@ -109,18 +115,13 @@ enum Released {
                 "-Dmaven.test.skip",
                 "-Dspotless.check.skip",
                 "-pl",
-                module,
+                modules,
                 "-am",
                 "package");
         var options = System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1";
-        check(Build.run(sources, Map.of("MAVEN_OPTS", options), maven), "Release " + this + " could not be built.");
+        Build.check(
+                Build.run(sources, Map.of("MAVEN_OPTS", options), maven), "Release " + this + " could not be built.");
         return Build.in(sources);
-    }
-
-    private static void check(Outcome outcome, String failure) {
-        if (outcome.status() != 0) {
-            throw new IllegalStateException(failure + "\n" + outcome.out() + outcome.err());
-        }
     }
 
     @Override

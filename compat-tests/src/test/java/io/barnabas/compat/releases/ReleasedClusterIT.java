@@ -18,14 +18,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
-import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
 import io.barnabas.compat.faults.Traffic;
 import io.barnabas.compat.programs.InThisJvm;
 import io.barnabas.compat.programs.Waiting;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +42,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A cluster of a release is upgraded node by node while clients write and read. No node ends by itself, the clients go on
- * in every step, and nothing is lost or doubled. Share and streams groups are refused until the last broker is upgraded.
+ * in every step, and nothing is lost or doubled. Share and streams groups are refused while a broker of a release
+ * without them runs. What {@link ReleasedStates} has created holds in every step, and is finished after the last.
  */
 @Timeout(value = 1_800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReleasedClusterIT {
@@ -55,7 +57,7 @@ class ReleasedClusterIT {
             // Nodes of both versions write snapshots of the metadata, and start from them.
             "metadata.log.max.record.bytes.between.snapshots", "4096");
 
-    @TempDir
+    @TempDir(factory = RoomyFolder.class)
     private Path folder;
 
     private final Set<Integer> upgraded = new HashSet<>();
@@ -63,6 +65,8 @@ class ReleasedClusterIT {
     private List<ChildBroker> nodes = List.of();
     private Admin admin;
     private Traffic traffic;
+    private Released release;
+    private ReleasedStates states;
     private int topicsCreated;
 
     static Stream<Released> releases() {
@@ -76,6 +80,9 @@ class ReleasedClusterIT {
         }
         if (admin != null) {
             admin.close(Duration.ZERO);
+        }
+        if (states != null) {
+            states.close();
         }
         nodes.forEach(ChildBroker::close);
     }
@@ -130,19 +137,23 @@ class ReleasedClusterIT {
     private void run(Released release, List<Role> layout, Steps upgrade) throws Exception {
         InThisJvm.quiet();
         roles = layout;
-        nodes = ChildBroker.unformatted(Product.BARNABAS, folder, roles, SETTINGS, List.of("-XX:TieredStopAtLevel=1"));
-        for (var node : nodes) {
-            release.installOn(node);
-        }
+        this.release = release;
+        nodes = ReleasedStates.nodes(release, folder, roles, SETTINGS);
         startAll();
         var servers = brokers().stream().map(id -> node(id).bootstrapServers()).collect(Collectors.joining(","));
         admin = Admin.create(Map.of("bootstrap.servers", servers, "reconnect.backoff.max.ms", 500));
         try {
             awaitHealth("at the start");
+            states = new ReleasedStates(
+                    release, brokers().stream().map(this::node).toList(), folder);
+            states.create(states.commands(release.build()));
             traffic = new Traffic(admin, servers, 3);
             traffic.awaitProgress("before the upgrade");
             upgrade.run();
             assertEquals(List.of(), traffic.finish());
+            var today = states.commands(Build.in(Build.SOURCES));
+            states.assertIntact(today);
+            states.finish(today);
             survivesARestartOfAll(servers);
         } catch (Exception | AssertionError e) {
             throw new AssertionError(e + endsOfLogs(), e);
@@ -173,13 +184,19 @@ class ReleasedClusterIT {
         restart(id);
         upgraded.add(id);
         checkNewGroupTypes();
+        if (upgraded.size() < nodes.size()) {
+            states.assertIntact(states.commands(release.build()));
+        }
     }
 
     private void checkNewGroupTypes() throws InterruptedException {
         var asked =
                 brokers().stream().filter(upgraded::contains).map(this::node).toList();
         var old = brokers().stream().filter(id -> !upgraded.contains(id)).toList();
-        if (old.isEmpty()) {
+        if (release.hasReleasedStates()) {
+            var all = brokers().stream().map(this::node).toList();
+            awaitHealth("share and streams groups are still served", () -> NewGroupTypes.areServed(all));
+        } else if (old.isEmpty()) {
             awaitHealth("share and streams groups are served", () -> NewGroupTypes.areServed(asked));
         } else {
             awaitHealth(
@@ -245,11 +262,21 @@ class ReleasedClusterIT {
         Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
                 .get();
-        return admin.describeCluster().nodes().get().size() == brokers().size()
-                && admin.describeTopics(topics).allTopicNames().get().values().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .allMatch(partition ->
-                                partition.isr().size() == partition.replicas().size());
+        // The new replicas of an interrupted balance are throttled.
+        var moves = admin.listPartitionReassignments().reassignments().get();
+        for (var topic : admin.describeTopics(topics).allTopicNames().get().values()) {
+            for (var partition : topic.partitions()) {
+                var move = moves.get(new TopicPartition(topic.name(), partition.partition()));
+                var due = partition.replicas().stream()
+                        .filter(replica ->
+                                move == null || !move.addingReplicas().contains(replica.id()))
+                        .toList();
+                if (!partition.isr().containsAll(due)) {
+                    return false;
+                }
+            }
+        }
+        return admin.describeCluster().nodes().get().size() == brokers().size();
     }
 
     private boolean votersAreInSync() throws ExecutionException, InterruptedException {

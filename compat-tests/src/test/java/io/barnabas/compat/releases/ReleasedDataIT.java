@@ -13,10 +13,12 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
-import io.barnabas.compat.cluster.Product;
+import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Role;
+import io.barnabas.compat.mirror.TwoClusters;
 import io.barnabas.compat.programs.InThisJvm;
 import io.barnabas.compat.programs.Waiting;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -71,11 +73,25 @@ class ReleasedDataIT {
 
     private ChildBroker node;
     private Admin admin;
+    private ReleasedStates states;
     private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
 
     enum End {
         STOPPED,
-        KILLED
+        KILLED;
+
+        void of(ChildBroker node) {
+            if (this == STOPPED) {
+                node.stop();
+            } else {
+                node.kill();
+            }
+        }
+    }
+
+    enum Sequel {
+        CONTINUED,
+        CANCELLED
     }
 
     static Stream<Arguments> releasesAndEnds() {
@@ -89,6 +105,9 @@ class ReleasedDataIT {
         if (admin != null) {
             admin.close(Duration.ZERO);
         }
+        if (states != null) {
+            states.close();
+        }
         if (node != null) {
             node.close();
         }
@@ -99,6 +118,8 @@ class ReleasedDataIT {
     void dataOpenWhole(Released release, End end) throws Exception {
         InThisJvm.quiet();
         start(release);
+        states = new ReleasedStates(release, List.of(node), folder);
+        states.create(states.commands(release.build()));
         writeRecordsOfEachCodec();
         writeCompactedTopic();
         changeTopicsAndConfigs();
@@ -109,11 +130,7 @@ class ReleasedDataIT {
         var written = contents();
         assertIsAllThere(written);
 
-        if (end == End.STOPPED) {
-            node.stop();
-        } else {
-            node.kill();
-        }
+        end.of(node);
         node.install(null);
         node.start();
         Contents.assertSame(written, contents());
@@ -121,15 +138,18 @@ class ReleasedDataIT {
         // The producer is still known: its next sequence number is not 0, and it needs no new epoch.
         var partition = new TopicPartition("codec-none", 1);
         write(idempotent, partition.topic(), partition.partition(), "after", 1);
-        var states = admin.describeProducers(List.of(partition)).all().get().get(partition);
+        var known = admin.describeProducers(List.of(partition)).all().get().get(partition);
         assertEquals(
                 List.of("epoch 0, sequence 1"),
-                states.activeProducers().stream()
+                known.activeProducers().stream()
                         .map(state -> "epoch " + state.producerEpoch() + ", sequence " + state.lastSequence())
                         .toList());
         if (openTransaction != null) {
             finishTransactions(openTransaction);
         }
+        var today = states.commands(Build.in(Build.SOURCES));
+        states.assertIntact(today);
+        states.finish(today);
         // What today's broker has added to the files of the release is read again, too.
         var continued = contents();
         node.kill();
@@ -137,13 +157,44 @@ class ReleasedDataIT {
         Contents.assertSame(continued, contents());
     }
 
+    static Stream<Arguments> releasesAndSequels() {
+        return Stream.of(Released.values())
+                .filter(Released::hasReleasedStates)
+                .flatMap(release -> Stream.of(
+                        Arguments.of(release, End.KILLED, Sequel.CONTINUED),
+                        Arguments.of(release, End.STOPPED, Sequel.CANCELLED)));
+    }
+
+    /** A balance needs two brokers. Both are down at once, so that all they know of it comes from their files. */
+    @ParameterizedTest(name = "{0}, {1}, {2}")
+    @MethodSource("releasesAndSequels")
+    void interruptedBalanceEnds(
+            Released release, End end, Sequel sequel, @TempDir(factory = RoomyFolder.class) Path roomy)
+            throws Exception {
+        var nodes = ReleasedStates.nodes(release, roomy, List.of(Role.BOTH, Role.BROKER), SETTINGS);
+        try (var cluster = TwoClusters.plain(ChildCluster.started(nodes))) {
+            var balance = new InterruptedBalance(cluster);
+            balance.create(new BuildCommands(release.build(), folder, cluster.servers()));
+            for (var each : List.of(cluster.node(2), cluster.node(1))) {
+                end.of(each);
+                each.install(null);
+            }
+            ChildCluster.started(nodes);
+            var today = new BuildCommands(Build.in(Build.SOURCES), folder, cluster.servers());
+            balance.assertIntact(today);
+            if (sequel == Sequel.CONTINUED) {
+                balance.finish(today);
+            } else {
+                balance.cancel(today);
+            }
+        }
+    }
+
     private void start(Released release) throws Exception {
         var settings = new HashMap<>(SETTINGS);
         settings.put("log.dirs", folder.resolve("first") + "," + folder.resolve("second"));
-        node = ChildBroker.unformatted(
-                        Product.BARNABAS, folder, List.of(Role.BOTH), settings, List.of("-XX:TieredStopAtLevel=1"))
+        node = ReleasedStates.nodes(release, folder, List.of(Role.BOTH), settings)
                 .get(0);
-        release.installOn(node);
         node.start();
         admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers(), "reconnect.backoff.max.ms", 100));
     }

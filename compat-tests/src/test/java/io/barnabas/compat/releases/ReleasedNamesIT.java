@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 import io.barnabas.compat.programs.InThisJvm;
+import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,7 +38,7 @@ class ReleasedNamesIT {
 
     private static final String NEVER_RELEASED = "command barnabas no-such-command";
 
-    @TempDir
+    @TempDir(factory = RoomyFolder.class)
     private Path folder;
 
     @Test
@@ -45,7 +47,7 @@ class ReleasedNamesIT {
         var released = listed(List.of(Released.values()));
         var tried = new TreeSet<>(released);
         tried.add(NEVER_RELEASED);
-        var found = names(Build.in(Build.SOURCES), true, tried, released);
+        var found = names(Build.in(Build.SOURCES), Released.newest(), tried, released);
         assertFalse(found.contains(NEVER_RELEASED), "the search would not notice that a command is gone");
         assertEquals("", String.join("\n", without(released, found)), "Released names are gone. Keep them working");
     }
@@ -57,7 +59,7 @@ class ReleasedNamesIT {
         var earlier = listed(Stream.of(Released.values())
                 .takeWhile(other -> other != release)
                 .toList());
-        var added = without(names(release.build(), release.hasTransactions(), Set.of(), Set.of()), earlier);
+        var added = without(names(release.build(), release, Set.of(), Set.of()), earlier);
         if (Boolean.getBoolean("releases.write")) {
             Files.write(list(release), added);
         }
@@ -66,19 +68,44 @@ class ReleasedNamesIT {
         assertEquals(Set.of(), without(listed, added), "listed names that " + release + " does not have");
     }
 
-    private Set<String> names(Build build, boolean withTransactions, Set<String> tried, Set<String> awaited)
-            throws Exception {
+    /** @param like the build has at least what this release has */
+    private Set<String> names(Build build, Released like, Set<String> tried, Set<String> awaited) throws Exception {
         InThisJvm.quiet();
         var names = new TreeSet<>(JavaNames.of(build));
         names.addAll(CommandNames.of(build, folder, tried));
         try (var broker = new BrokerNames(build, folder)) {
-            broker.start(withTransactions);
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
-            do {
-                names.addAll(broker.find());
-            } while (!names.containsAll(awaited) && System.nanoTime() < deadline);
+            broker.start(like.hasTransactions());
+            names.addAll(broker.find());
+            if (like.hasReleasedStates()) {
+                names.addAll(LocalClusterNames.of(build, folder));
+                findInCluster(build, like, names, awaited, broker);
+            }
         }
         return names;
+    }
+
+    private void findInCluster(Build build, Released like, Set<String> names, Set<String> awaited, BrokerNames broker)
+            throws Exception {
+        try (var cluster = new BusyClusterNames(build, like, folder.resolve("busy"))) {
+            cluster.start();
+            names.addAll(cluster.find());
+            var ofNodes = new TreeSet<>(awaited);
+            ofNodes.removeIf(name -> !name.matches("(metric|route|json /).*"));
+            findUntil(ofNodes, names, () -> {
+                var found = cluster.find();
+                found.addAll(broker.find());
+                return found;
+            });
+            names.addAll(cluster.finish());
+        }
+    }
+
+    private static void findUntil(Set<String> awaited, Set<String> names, Callable<Set<String>> search)
+            throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!names.containsAll(awaited) && System.nanoTime() < deadline) {
+            names.addAll(search.call());
+        }
     }
 
     private static Set<String> listed(List<Released> releases) throws IOException {

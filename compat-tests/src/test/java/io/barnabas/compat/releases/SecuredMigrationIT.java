@@ -27,10 +27,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
 import org.apache.kafka.clients.admin.ExpireDelegationTokenOptions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -54,6 +52,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.compat.releases.ScramLogins.SCRAM;
+import static io.barnabas.compat.releases.ScramLogins.USERS;
+import static io.barnabas.compat.releases.ScramLogins.connect;
+import static io.barnabas.compat.releases.ScramLogins.password;
+import static io.barnabas.compat.releases.ScramLogins.token;
+import static io.barnabas.compat.releases.ScramLogins.topics;
+import static io.barnabas.compat.releases.ScramLogins.user;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -65,8 +70,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(value = 1_800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SecuredMigrationIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final String USERS = "USERS";
-    private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final ClientQuotaEntity PAIR = new ClientQuotaEntity(Map.of("user", "alice", "client-id", "app"));
     private static final ClientQuotaEntity ADDRESS = new ClientQuotaEntity(Map.of("ip", "192.0.2.1"));
     private static final Map<String, String> SETTINGS = Map.of(
@@ -299,40 +302,9 @@ class SecuredMigrationIT {
         }
     }
 
-    private static Set<String> topics(ChildBroker broker, String login) throws Exception {
-        try (var admin = connect(broker, login)) {
-            return admin.listTopics().names().get();
-        }
-    }
-
-    private static Admin connect(ChildBroker broker, String login) {
-        return Admin.create(Map.of(
-                "bootstrap.servers",
-                broker.bootstrapServers(USERS),
-                "security.protocol",
-                "SASL_PLAINTEXT",
-                "sasl.mechanism",
-                "SCRAM-SHA-256",
-                "sasl.jaas.config",
-                SCRAM + " " + login + ";"));
-    }
-
-    private static String password(String user, String password) {
-        return "username=\"" + user + "\" password=\"" + password + "\"";
-    }
-
-    private static String token(DelegationToken token) {
-        return password(token.tokenInfo().tokenId(), token.hmacAsBase64String()) + " tokenauth=\"true\"";
-    }
-
     private static DelegationToken tokenForAlice(Admin admin) throws Exception {
         var options = new CreateDelegationTokenOptions().owner(new KafkaPrincipal("User", "alice"));
         return admin.createDelegationToken(options).delegationToken().get();
-    }
-
-    private static UserScramCredentialUpsertion user(String name, String password) {
-        return new UserScramCredentialUpsertion(
-                name, new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4_096), password);
     }
 
     private static AclBinding aliceReads(String topic) {

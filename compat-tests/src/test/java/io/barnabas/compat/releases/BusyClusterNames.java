@@ -1,0 +1,211 @@
+package io.barnabas.compat.releases;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
+import io.barnabas.broker.testing.TestAuthority;
+import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.ChildCluster;
+import io.barnabas.compat.cluster.Product;
+import io.barnabas.compat.cluster.Role;
+import io.barnabas.compat.mirror.Side;
+import io.barnabas.storage.testing.FreePorts;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Runs a secured cluster of a build with all {@link ReleasedStates}, and finds the routes, JSON fields and metrics that
+ * {@link BrokerNames} does not see on a single idle broker.
+ */
+final class BusyClusterNames implements AutoCloseable {
+    private static final List<Role> ROLES = List.of(Role.BOTH, Role.BROKER);
+    private static final String LETTERS = "rejecting";
+    private static final String RECORD = "topic=" + MigrationUnderWay.COPYING + "&partition=0";
+    private static final List<String> ROUTES = List.of(
+            "/insyncz",
+            "/api/cluster",
+            "/api/moves",
+            "/api/migration",
+            "/api/topics",
+            "/api/topic?name=" + MigrationUnderWay.COPYING,
+            "/api/records?" + RECORD + "&limit=5&from=newest&search=value&in=value",
+            "/api/record?" + RECORD + "&offset=0",
+            "/api/download?" + RECORD + "&offset=0&part=key",
+            "/api/download?" + RECORD + "&offset=0&part=value",
+            "/api/groups",
+            "/api/group?id=" + ShareGroupAtWork.GROUP,
+            "/api/group?id=" + StreamsGroupAtWork.GROUP);
+
+    /** These change nothing. The states run the commands that do. */
+    private static final List<String> COMMANDS = List.of(
+            "user list",
+            "acl list",
+            "acl check alice read topic:alice-open",
+            "group describe " + ShareGroupAtWork.GROUP,
+            "group describe " + StreamsGroupAtWork.GROUP,
+            "group describe " + StreamsGroupAtWork.GROUP + " --members",
+            "group describe " + LETTERS + " --members",
+            "topic replicate jobs --replicas 2",
+            "mirror verify --topics " + MigrationUnderWay.COPYING,
+            "mirror cut-over --force --topics " + MigrationUnderWay.COPYING,
+            "mirror cancel",
+            "mirror detach --topics " + MigrationUnderWay.COPYING,
+            "mirror back --topics " + MigrationUnderWay.MOVED);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final List<Integer> adminPorts = FreePorts.take(ROLES.size());
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpServer collector;
+    private final List<ChildBroker> nodes;
+    private final ReleasedStates states;
+    private final BuildCommands commands;
+    private KafkaShareConsumer<String, String> member;
+
+    BusyClusterNames(Build build, Released like, Path folder) throws IOException, InterruptedException {
+        collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        var authority = new TestAuthority(Files.createDirectories(folder));
+        var settings = new HashMap<>(authority.node("CN=node").settings(TestAuthority.Format.PKCS12));
+        settings.putAll(Map.of("offsets.topic.replication.factor", "1", "offsets.topic.num.partitions", "2"));
+        settings.put(
+                "telemetry.otlp.endpoint",
+                "http://127.0.0.1:" + collector.getAddress().getPort());
+        nodes = ReleasedStates.LISTENERS
+                .withListener("SSL", "SSL")
+                .unformatted(Product.BARNABAS, folder, ROLES, ReleasedStates.settings(ROLES, settings));
+        for (int i = 0; i < nodes.size(); i++) {
+            nodes.get(i).configure(Map.of("admin.listeners", "127.0.0.1:" + adminPorts.get(i)));
+            build.installOn(nodes.get(i));
+        }
+        states = new ReleasedStates(like, nodes, folder);
+        commands = states.commands(build);
+    }
+
+    void start() throws Exception {
+        collector.start();
+        ChildCluster.started(nodes);
+        states.create(commands);
+        states.assertIntact(commands);
+        writeDeadLetter(states.cluster());
+        for (var command : COMMANDS) {
+            commands.succeed(command);
+        }
+        commands.run(0, "assess --measure 1 --from " + states.sourceOfMigration());
+    }
+
+    /** The member stays, so that its group has one to show. */
+    private void writeDeadLetter(Side cluster) throws Exception {
+        var configs = Map.of("share.auto.offset.reset", "earliest", "errors.deadletterqueue.topic.name", "dlq.all");
+        var changes = configs.entrySet().stream()
+                .map(config -> new AlterConfigOp(
+                        new ConfigEntry(config.getKey(), config.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        cluster.admin()
+                .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, LETTERS), changes))
+                .all()
+                .get();
+        cluster.createTopic("dlq.all", 1, Map.of("errors.deadletterqueue.group.enable", "true"));
+        cluster.createTopic(LETTERS, 1, Map.of());
+        cluster.write(LETTERS, 0, 1);
+        member = new KafkaShareConsumer<>(
+                cluster.settings(Map.of("group.id", LETTERS, "share.acknowledgement.mode", "explicit")),
+                new StringDeserializer(),
+                new StringDeserializer());
+        member.subscribe(List.of(LETTERS));
+        Side.await("a dead letter is written", () -> {
+            member.poll(Duration.ofMillis(100)).forEach(record -> member.acknowledge(record, AcknowledgeType.REJECT));
+            return cluster.ends("dlq.all").get(0) > 0;
+        });
+    }
+
+    Set<String> find() throws Exception {
+        var names = new TreeSet<String>();
+        for (int port : adminPorts) {
+            BrokerNames.addMetrics(send(request(port, "/metrics")).body(), names);
+        }
+        int port = adminPorts.get(0);
+        for (var route : ROUTES) {
+            add(route, send(request(port, route)), names);
+        }
+        for (var route : List.of("/api/login", "/api/logout")) {
+            var post = request(port, route).header("X-Barnabas-Session", "none");
+            add(route, send(post.POST(HttpRequest.BodyPublishers.noBody())), names);
+        }
+        var subscription = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "any");
+        var admin = states.cluster().admin();
+        admin.describeConfigs(List.of(subscription))
+                .all()
+                .get()
+                .get(subscription)
+                .entries()
+                .forEach(entry -> names.add("key " + subscription.type() + " " + entry.name()));
+        return names;
+    }
+
+    private static void add(String route, HttpResponse<String> response, Set<String> names) throws IOException {
+        if (response.statusCode() == 200) {
+            names.add("route " + route);
+            if (response.headers().firstValue("Content-Type").orElse("").startsWith("application/json")) {
+                JsonNames.add("json " + route.split("\\?", 0)[0] + " ", JSON.readTree(response.body()), names);
+            }
+        }
+    }
+
+    private static HttpRequest.Builder request(int port, String route) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + route))
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("admin:secret".getBytes(UTF_8)))
+                .timeout(Side.PATIENCE);
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Returns the JSON fields of all commands. */
+    Set<String> finish() throws Exception {
+        states.finish(commands);
+        var admin = states.cluster().admin();
+        var lower = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+        admin.updateFeatures(Map.of("share.version", lower), new UpdateFeaturesOptions())
+                .all()
+                .get();
+        Side.await("there is something to upgrade", () -> commands.succeed("cluster upgrade")
+                .has("features"));
+        commands.succeed("cluster upgrade --yes");
+        return commands.fields();
+    }
+
+    @Override
+    public void close() {
+        if (member != null) {
+            member.close(Duration.ZERO);
+        }
+        states.close();
+        collector.stop(0);
+    }
+}
