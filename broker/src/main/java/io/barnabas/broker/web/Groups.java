@@ -31,7 +31,7 @@ import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 import io.barnabas.protocol.message.OffsetFetchRequest;
 import io.barnabas.protocol.message.OffsetFetchResponse;
 
-/** Reads the consumer, share and streams groups with their lag and their rebalances. */
+/** Reads the groups of every kind, with their lag and their rebalances. */
 final class Groups {
     private static final int NO_EPOCH = -1;
     private static final int MAX_REBALANCES = 100;
@@ -41,11 +41,7 @@ final class Groups {
     static Object all(Parameters parameters, ClusterReader cluster) {
         Map<Integer, List<ListedGroup>> byCoordinator = new TreeMap<>();
         cluster.<ListGroupsResponse>askBrokers(new ListGroupsRequest())
-                .forEach((broker, response) -> byCoordinator.put(
-                        broker,
-                        response.groups().stream()
-                                .filter(AnyGroups::readsTopics)
-                                .toList()));
+                .forEach((broker, response) -> byCoordinator.put(broker, response.groups()));
         var committed = committed(cluster, ids(byCoordinator, false));
         var lags = shareLags(cluster, ids(byCoordinator, true));
         var ends = cluster.offsets(cluster.metadata().topics(), Topics.LATEST);
@@ -64,7 +60,7 @@ final class Groups {
                 listed.add(Answer.of(
                         "id", group.groupId(),
                         "state", group.groupState(),
-                        "protocol", group.groupType(),
+                        "protocol", AnyGroups.protocol(group),
                         "coordinator", broker,
                         "topics", topics,
                         "partitions", behind.size(),
@@ -157,7 +153,8 @@ final class Groups {
                 "state", group.state(),
                 "coordinator", group.coordinator(),
                 "assignor", group.assignor(),
-                "protocol", group.type(),
+                "protocol", group.protocol(),
+                "readsTopics", group.readsTopics(),
                 "members", group.members().stream().map(Groups::member).toList(),
                 "partitions", positions,
                 "rebalances", rebalances(report.values()));
@@ -169,7 +166,10 @@ final class Groups {
                 "instance", member.instanceId(),
                 "client", member.clientId(),
                 "host", member.host(),
-                "partitions", member.assignment().size());
+                "partitions",
+                        member.hasMalformedAssignment()
+                                ? null
+                                : member.assignment().size());
         if (member.tasks() != null) {
             answer.put("process", member.tasks().processId());
             answer.put("activeTasks", member.tasks().active());

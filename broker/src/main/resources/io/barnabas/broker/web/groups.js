@@ -5,6 +5,8 @@ import {ask} from './server.js';
 import {sharePartitionTable} from './share-partitions.js';
 import {Table} from './table.js';
 
+/** Stands for every protocol whose members read no topics, such as that of Kafka Connect. */
+const OTHER = 'other';
 const KINDS = {Stable: 'good', Empty: ''};
 
 function state(group) {
@@ -79,9 +81,9 @@ function memberTable(protocol) {
     {title: 'Host', value: member => member.host.replace(/^\//, '')},
     ...protocol === 'share' ? [] : [{title: 'Static name', value: member => member.instance ?? ''}],
     {title: 'Member', value: member => member.id},
-    {title: 'Partitions', value: member => member.partitions, number: true},
+    ...protocol === OTHER ? [] : [{title: 'Partitions', value: member => member.partitions, show: member => member.partitions === null ? 'malformed assignment' : count(member.partitions), number: true}],
     ...protocol === 'streams' ? [tasks('Active tasks', 'activeTasks'), tasks('Standby tasks', 'standbyTasks')] : [],
-  ], {name: 'member-', label: 'Members', sort: 'Client', empty: emptyState('Nobody reads for this group now.')});
+  ], {name: 'member-', label: 'Members', sort: 'Client', empty: emptyState(protocol === OTHER ? 'The group has no members now.' : 'Nobody reads for this group now.')});
 }
 
 /** One group: its lag in each partition, its members and its rebalances. */
@@ -90,26 +92,30 @@ export function group(id) {
   // The columns depend on the kind of group, which only the answer tells.
   let protocol = 'consumer';
   let [positions, members] = [committedTable(), memberTable(protocol)];
+  const lags = element('div', {}, element('h2', {}, 'Lag by partition'), positions.element);
   const rebalances = rebalanceTable(true);
   return {
     title: id,
     element: element('div', {},
       element('h1', {}, element('a', {href: link(['groups'])}, 'Groups'), ' / ', id), facts,
-      element('h2', {}, 'Lag by partition'), positions.element,
+      lags,
       element('h2', {}, 'Members'), members.element,
       element('h2', {}, 'Recent rebalances'), rebalances.element),
     everyMs: 3_000,
     async refresh() {
       const answer = await ask('group', {id});
-      if (answer.protocol !== protocol) {
-        protocol = answer.protocol;
+      const kind = answer.readsTopics ? answer.protocol : OTHER;
+      if (kind !== protocol) {
+        protocol = kind;
         const old = [positions, members];
         [positions, members] = [protocol === 'share' ? sharePartitionTable() : committedTable(), memberTable(protocol)];
         old[0].element.replaceWith(positions.element);
         old[1].element.replaceWith(members.element);
       }
       const lag = answer.partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0);
-      fill(facts, state(answer), ` · ${counted(answer.members.length, 'member')} · ${counted(lag, 'record')} behind · ${answer.protocol} protocol`,
+      lags.hidden = kind === OTHER && answer.partitions.length === 0;
+      fill(facts, state(answer), ` · ${counted(answer.members.length, 'member')}`,
+        lags.hidden ? '' : ` · ${counted(lag, 'record')} behind`, ` · ${answer.protocol} protocol`,
         answer.assignor ? ` · assignor ${answer.assignor}` : '', ` · coordinated by broker ${answer.coordinator}`);
       positions.update(answer.partitions);
       members.update(answer.members);

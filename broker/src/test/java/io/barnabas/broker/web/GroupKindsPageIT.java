@@ -12,6 +12,7 @@ import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.ShareOffsets;
 import io.barnabas.broker.testing.CapturedLog;
+import io.barnabas.broker.testing.ManualClassicMember;
 import io.barnabas.broker.testing.ManualShareMember;
 import io.barnabas.broker.testing.ManualStreamsMember;
 import io.barnabas.broker.testing.TestBroker;
@@ -34,7 +35,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Share groups and streams groups on the page and in the metrics. */
+/** Share groups, streams groups and groups that read no topics on the page and in the metrics. */
 class GroupKindsPageIT {
     private static final String TOPIC = "jobs";
 
@@ -123,6 +124,27 @@ class GroupKindsPageIT {
         assertMetric(series, 7);
         assertMetric("barnabas_sharegroup_lag_omitted", 0);
         assertEquals(200, page.get("/web/share-partitions.js").statusCode());
+    }
+
+    @Test
+    void aGroupOfConnectShowsItsProtocolAndItsMembers() throws Exception {
+        try (var member =
+                new ManualClassicMember(broker.bootstrapServers(), "sinks", "connect", new byte[] {0, 1, 2})) {
+            var listed = find(page.ask(200, "groups").get("groups"), "id", "sinks");
+            assertEquals("Stable connect [] 0", fields(listed, "state", "protocol", "topics", "lag"));
+            var group = page.ask(200, "group", "id", "sinks");
+            assertEquals("connect false []", fields(group, "protocol", "readsTopics", "partitions"));
+            assertEquals(member.id() + " worker 0", fields(group.get("members").get(0), "id", "client", "partitions"));
+        }
+    }
+
+    @Test
+    void aConsumerWithAMalformedAssignmentHasNoKnownPartitions() throws Exception {
+        try (var member = new ManualClassicMember(broker.bootstrapServers(), "bad", "consumer", new byte[] {0, 1, 2})) {
+            var group = page.ask(200, "group", "id", "bad");
+            assertEquals("classic true", fields(group, "protocol", "readsTopics"));
+            assertEquals(member.id() + " null", fields(group.get("members").get(0), "id", "partitions"));
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.testing.ManualClassicMember;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
@@ -34,6 +35,7 @@ import static io.barnabas.compat.programs.Program.METADATA_QUORUM;
 import static io.barnabas.compat.programs.Program.TOPICS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -286,6 +288,35 @@ class AdminScriptsAlikeIT {
                 assertEquals(sorted(ours), sorted(same(CONSUMER_GROUPS, readBack)));
             }
         }
+    }
+
+    @Test
+    void aGroupOfConnectIsNoConsumerGroup() {
+        var refusal = "GroupId sinks is not a consumer group (connect).";
+        var address = nodes.get(0).bootstrapServers();
+        try (var member = new ManualClassicMember(address, "sinks", "connect", new byte[] {0, 1, 2})) {
+            for (var view : List.of("", "--members", "--state")) {
+                var out = same(CONSUMER_GROUPS, server + "--describe --group sinks " + view);
+                assertTrue(out.contains(refusal) && !out.contains(member.id()), out);
+            }
+            assertFalse(same(CONSUMER_GROUPS, server + "--list").contains("sinks"));
+        }
+        var reset = server + "--reset-offsets --group sinks --topic orders --to-earliest --execute";
+        assertTrue(same(CONSUMER_GROUPS, reset).contains(refusal));
+        done(CONSUMER_GROUPS, server + "--delete --group sinks");
+    }
+
+    @Test
+    void onlyOurScriptDescribesAGroupWithAMalformedAssignment() {
+        var address = nodes.get(0).bootstrapServers();
+        try (var member = new ManualClassicMember(address, "bad", "consumer", new byte[] {0, 1, 2})) {
+            var line = words(server + "--describe --group bad --members");
+            assertTrue(kafkas(CONSUMER_GROUPS, line).out().contains("Error: "));
+            var ours = OwnScripts.run(CONSUMER_GROUPS, "", line);
+            assertTrue(ours.out().contains(member.id()), ours::toString);
+            assertTrue(ours.err().contains(member.id() + " a malformed assignment"), ours::toString);
+        }
+        done(CONSUMER_GROUPS, server + "--delete --group bad");
     }
 
     @Test

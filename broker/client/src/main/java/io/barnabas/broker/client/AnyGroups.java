@@ -18,8 +18,8 @@ import io.barnabas.protocol.message.StreamsGroupDescribeResponse;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.TaskIds;
 
 /**
- * Lists and describes the groups that read topics: consumer groups, share groups and streams groups. Kafka has one API
- * to describe each kind. All methods throw ApiException with the broker's error message.
+ * Lists and describes the groups of every kind: classic, consumer, share and streams groups. Kafka has one API to
+ * describe each kind. All methods throw ApiException with the broker's error message.
  */
 public final class AnyGroups {
     private final Client client;
@@ -28,16 +28,15 @@ public final class AnyGroups {
         this.client = client;
     }
 
-    /** Whether the group reads topics. Those of Kafka Connect's workers, for example, do not. */
-    public static boolean readsTopics(ListedGroup group) {
-        return group.groupType().equals(GroupDescription.SHARE)
-                || group.groupType().equals(GroupDescription.STREAMS)
-                || GroupAdmin.isOfConsumers(group);
+    /** See {@link GroupDescription#protocol}. */
+    public static String protocol(ListedGroup group) {
+        return GroupDescription.readsTopics(group.groupType(), group.protocolType())
+                ? group.groupType()
+                : group.protocolType();
     }
 
     public List<ListedGroup> list() {
-        return new GroupAdmin(client)
-                .listAll().stream().filter(AnyGroups::readsTopics).toList();
+        return new GroupAdmin(client).listAll();
     }
 
     /** Describes a group of any kind; empty if there is none with this id. */
@@ -72,6 +71,7 @@ public final class AnyGroups {
         return new GroupDescription(
                 id,
                 GroupDescription.SHARE,
+                GroupDescription.SHARE,
                 group.groupState(),
                 client.coordinator(id),
                 group.assignorName(),
@@ -94,7 +94,8 @@ public final class AnyGroups {
                 assignment,
                 assignment,
                 null,
-                null);
+                null,
+                false);
     }
 
     private GroupDescription streamsGroup(String id) {
@@ -105,6 +106,7 @@ public final class AnyGroups {
         var inputs = inputs(group.topology());
         return new GroupDescription(
                 id,
+                GroupDescription.STREAMS,
                 GroupDescription.STREAMS,
                 group.groupState(),
                 client.coordinator(id),
@@ -124,7 +126,8 @@ public final class AnyGroups {
                                 new GroupDescription.Tasks(
                                         member.processId(),
                                         names(member.assignment().activeTasks()),
-                                        names(member.assignment().standbyTasks()))))
+                                        names(member.assignment().standbyTasks())),
+                                false))
                         .toList());
     }
 

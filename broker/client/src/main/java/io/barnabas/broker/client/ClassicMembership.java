@@ -154,7 +154,12 @@ final class ClassicMembership implements Membership {
                 .protocolName(joined.protocolName())
                 .assignments(memberId.equals(joined.leader()) ? shareOut(joined) : List.of()));
         if (isCurrent(synced.errorCode())) {
-            target = ConsumerProtocol.partitions(synced.assignment());
+            target = ConsumerProtocol.partitions(synced.assignment())
+                    .orElseThrow(() -> new ApiException(
+                            ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+                            "The member " + joined.leader()
+                                    + ", which leads the group, has sent a malformed assignment."
+                                    + " Stop that member, or use another group."));
             mustJoin = false;
             nextHeartbeat = Deadline.in(settings.classic().heartbeatMs());
         }

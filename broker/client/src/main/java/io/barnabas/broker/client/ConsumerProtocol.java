@@ -6,12 +6,17 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ConsumerProtocolAssignment;
 import io.barnabas.protocol.message.ConsumerProtocolSubscription;
 import io.barnabas.protocol.message.JoinGroupResponse.JoinGroupResponseMember;
+import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.Message;
 import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
@@ -28,9 +33,13 @@ final class ConsumerProtocol {
         return write(new ConsumerProtocolSubscription().topics(topics));
     }
 
+    /** Throws ApiException if the subscription is malformed. */
     static Assignor.Member member(JoinGroupResponseMember member) {
-        var reader = new WireReader(ByteBuffer.wrap(member.metadata()));
-        var subscription = ConsumerProtocolSubscription.read(reader, version(reader));
+        var subscription = read(member.metadata(), ConsumerProtocolSubscription::read)
+                .orElseThrow(() -> new ApiException(
+                        ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+                        "The member " + member.memberId() + " has joined the group with a malformed subscription."
+                                + " Stop that member, or use another group."));
         Set<TopicPartition> owned = new HashSet<>();
         for (var topic : subscription.ownedPartitions()) {
             topic.partitions().forEach(partition -> owned.add(new TopicPartition(topic.topic(), partition)));
@@ -50,20 +59,26 @@ final class ConsumerProtocol {
         return write(new ConsumerProtocolAssignment().assignedPartitions(new ArrayList<>(topics.values())));
     }
 
-    /** The partitions in an assignment. A member that the leader has left out gets no bytes. */
-    static List<TopicPartition> partitions(byte[] assignment) {
-        if (assignment.length < Short.BYTES) {
-            return List.of();
+    /** The partitions in an assignment; empty if it is malformed. A member that the leader has left out gets no bytes. */
+    static Optional<List<TopicPartition>> partitions(byte[] assignment) {
+        if (assignment.length == 0) {
+            return Optional.of(List.of());
         }
-        var reader = new WireReader(ByteBuffer.wrap(assignment));
-        return ConsumerProtocolAssignment.read(reader, version(reader)).assignedPartitions().stream()
+        return read(assignment, ConsumerProtocolAssignment::read).map(read -> read.assignedPartitions().stream()
                 .flatMap(topic ->
                         topic.partitions().stream().map(partition -> new TopicPartition(topic.topic(), partition)))
-                .toList();
+                .toList());
     }
 
-    private static short version(WireReader reader) {
-        return (short) Math.min(reader.int16(), VERSION);
+    /** The bytes come from another client, and the coordinator has not checked them. */
+    private static <T> Optional<T> read(byte[] bytes, BiFunction<WireReader, Short, T> decoder) {
+        try {
+            var reader = new WireReader(ByteBuffer.wrap(bytes));
+            short version = (short) Math.min(reader.int16(), VERSION);
+            return version < 0 ? Optional.empty() : Optional.of(decoder.apply(reader, version));
+        } catch (MalformedMessageException e) {
+            return Optional.empty();
+        }
     }
 
     private static byte[] write(Message message) {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import io.barnabas.protocol.ApiException;
@@ -16,13 +17,14 @@ import io.barnabas.protocol.message.DeleteGroupsRequest;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.DescribeGroupsRequest;
 import io.barnabas.protocol.message.DescribeGroupsResponse;
+import io.barnabas.protocol.message.DescribeGroupsResponse.DescribedGroupMember;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 import io.barnabas.protocol.message.OffsetDeleteRequest;
 import io.barnabas.protocol.message.OffsetDeleteResponse;
 
-/** Lists, describes and deletes consumer groups. All methods throw ApiException with the broker's error message. */
+/** Lists, describes and deletes consumer groups and classic groups. All methods throw ApiException with the broker's error message. */
 public final class GroupAdmin {
     private static final String CONSUMERS = "consumer";
 
@@ -45,7 +47,7 @@ public final class GroupAdmin {
         return list(request).stream().filter(GroupAdmin::isOfConsumers).toList();
     }
 
-    static boolean isOfConsumers(ListedGroup group) {
+    private static boolean isOfConsumers(ListedGroup group) {
         // Groups that only commit offsets have no protocol.
         return group.protocolType().equals(CONSUMERS) || group.protocolType().isEmpty();
     }
@@ -74,6 +76,7 @@ public final class GroupAdmin {
             Client.check(described.errorCode(), described.errorMessage());
             return new GroupDescription(
                     group,
+                    CONSUMERS,
                     CONSUMERS,
                     described.groupState(),
                     client.coordinator(group),
@@ -104,7 +107,8 @@ public final class GroupAdmin {
                 partitions(member.assignment()),
                 partitions(member.targetAssignment()),
                 member.memberType() < 0 ? null : member.memberType() == 1,
-                null);
+                null,
+                false);
     }
 
     private static List<TopicPartition> partitions(ConsumerGroupDescribeResponse.Assignment assignment) {
@@ -122,23 +126,32 @@ public final class GroupAdmin {
         return new GroupDescription(
                 group,
                 "classic",
+                described.protocolType(),
                 described.groupState(),
                 client.coordinator(group),
                 described.protocolData(),
                 null,
                 null,
                 described.members().stream()
-                        .map(member -> new GroupDescription.Member(
-                                member.memberId(),
-                                member.groupInstanceId(),
-                                member.clientId(),
-                                member.clientHost(),
-                                null,
-                                ConsumerProtocol.partitions(member.memberAssignment()),
-                                List.of(),
-                                null,
-                                null))
+                        .map(member -> classicMember(member, described.protocolType()))
                         .toList());
+    }
+
+    private static GroupDescription.Member classicMember(DescribedGroupMember member, String protocolType) {
+        var assignment = GroupDescription.readsTopics("classic", protocolType)
+                ? ConsumerProtocol.partitions(member.memberAssignment())
+                : Optional.of(List.<TopicPartition>of());
+        return new GroupDescription.Member(
+                member.memberId(),
+                member.groupInstanceId(),
+                member.clientId(),
+                member.clientHost(),
+                null,
+                assignment.orElse(List.of()),
+                List.of(),
+                null,
+                null,
+                assignment.isEmpty());
     }
 
     /** Deletes a group with its offsets. */

@@ -5,9 +5,10 @@ import java.util.List;
 import io.barnabas.protocol.TopicPartition;
 
 /**
- * A group that reads topics, whichever protocol it uses.
+ * A group of any kind.
  *
  * @param type as ListGroups names it: "classic", "consumer", {@link #SHARE} or {@link #STREAMS}
+ * @param protocolType what its members speak, such as "consumer" or "connect"; empty if it has only committed offsets
  * @param state as Kafka names it, such as "Stable"; "Dead" if there is no such group
  * @param coordinator the id of the broker that coordinates it
  * @param assignor empty if there is none yet
@@ -17,6 +18,7 @@ import io.barnabas.protocol.TopicPartition;
 public record GroupDescription(
         String id,
         String type,
+        String protocolType,
         String state,
         int coordinator,
         String assignor,
@@ -30,8 +32,34 @@ public record GroupDescription(
         return type.equals(SHARE);
     }
 
+    public boolean readsTopics() {
+        return readsTopics(type, protocolType);
+    }
+
+    /** Whether the members of a group get partitions. Those of Kafka Connect and of Schema Registry do not. */
+    static boolean readsTopics(String type, String protocolType) {
+        return type.equals(SHARE)
+                || type.equals(STREAMS)
+                || protocolType.equals(ConsumerProtocol.TYPE)
+                || protocolType.isEmpty();
+    }
+
+    /** What users see as the protocol: the type of a group that reads topics, and the protocol type of any other. */
+    public String protocol() {
+        return readsTopics() ? type : protocolType;
+    }
+
+    /** A sentence for each member whose partitions are not known. */
+    public List<String> warnings() {
+        return members.stream()
+                .filter(Member::hasMalformedAssignment)
+                .map(member -> "The leader of the group has given the member " + member.id()
+                        + " a malformed assignment, so its partitions are not known.")
+                .toList();
+    }
+
     /**
-     * One consumer.
+     * One member.
      *
      * @param instanceId null unless it is a static member
      * @param epoch null in a group of the classic protocol
@@ -39,6 +67,8 @@ public record GroupDescription(
      *     protocol
      * @param upgraded whether it uses the consumer protocol; null if the broker does not say
      * @param tasks null unless the group is a streams group; the assignment is then what the active tasks read
+     * @param hasMalformedAssignment the coordinator of a classic group stores whatever bytes the leader sends. The
+     *     assignment is then empty
      */
     public record Member(
             String id,
@@ -49,7 +79,8 @@ public record GroupDescription(
             List<TopicPartition> assignment,
             List<TopicPartition> target,
             Boolean upgraded,
-            Tasks tasks) {}
+            Tasks tasks,
+            boolean hasMalformedAssignment) {}
 
     /** The tasks of a member of a streams group, named as Kafka Streams does: "0_2" is subtopology 0, partition 2. */
     public record Tasks(String processId, List<String> active, List<String> standby) {}

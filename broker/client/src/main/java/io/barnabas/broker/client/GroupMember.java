@@ -5,7 +5,6 @@ import java.util.Optional;
 import io.barnabas.broker.client.GroupSettings.Protocol;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.wire.MalformedMessageException;
 
 /**
  * A member of a consumer group. It reads the partitions that the group assigns to it, and goes on reading them while
@@ -91,8 +90,6 @@ public final class GroupMember implements RecordSource {
             // After a long wait the records get their turn.
             nextAttempt = Deadline.in(silence.hasPassed() ? RESPONSE_MS / 2 : BACKOFF_MS);
             survive(e);
-        } catch (MalformedMessageException e) {
-            throw failure(new ApiException(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "A member is no consumer."));
         }
     }
 

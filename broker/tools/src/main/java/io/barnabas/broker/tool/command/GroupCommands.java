@@ -30,7 +30,11 @@ final class GroupCommands {
 
     static final List<Command> ALL = List.of(
             new Command(
-                    "group list", "", "Lists the consumer, share and streams groups.", Call::json, GroupCommands::list),
+                    "group list",
+                    "",
+                    "Lists the groups of every kind, with their protocols.",
+                    Call::json,
+                    GroupCommands::list),
             new Command(
                     "group describe",
                     "GROUP",
@@ -58,7 +62,7 @@ final class GroupCommands {
         new AnyGroups(call.client())
                 .list().stream()
                         .sorted(Comparator.comparing(ListedGroup::groupId))
-                        .forEach(group -> table.row(group.groupId(), group.groupState(), group.groupType()));
+                        .forEach(group -> table.row(group.groupId(), group.groupState(), AnyGroups.protocol(group)));
         if (table.isEmpty() && !call.wantsJson()) {
             call.streams().err().println("There are no groups yet.");
         } else {
@@ -83,10 +87,16 @@ final class GroupCommands {
     private static void describe(Call call) {
         var group = existing(call, call.words().get(0));
         var table = call.has(MEMBERS) ? GroupTables.members(group) : GroupTables.partitions(call, group);
+        if (table.isEmpty() && !group.readsTopics()) {
+            table = GroupTables.members(group);
+        }
+        group.warnings().forEach(warning -> call.streams().err().println(Table.visible(warning)));
         if (!call.wantsJson()) {
             int members = group.members().size();
-            boolean isOfConsumers = !group.isShareGroup() && !group.type().equals(GroupDescription.STREAMS);
-            String kind = isOfConsumers ? "group " : group.type() + " group ";
+            boolean isOfConsumers = group.readsTopics()
+                    && !group.isShareGroup()
+                    && !group.type().equals(GroupDescription.STREAMS);
+            String kind = isOfConsumers ? "group " : Escapes.name(group.protocol()) + " group ";
             call.out()
                     .println(kind + Escapes.name(group.id()) + ", " + group.state() + ", " + members
                             + (members == 1 ? " member" : " members") + ", coordinated by broker " + group.coordinator()

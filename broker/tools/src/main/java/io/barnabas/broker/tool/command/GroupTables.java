@@ -94,12 +94,22 @@ final class GroupTables {
                     member.tasks().standby()));
             return table;
         }
+        if (!group.readsTopics()) {
+            var table = new Table("member", "client", "host");
+            members.forEach(member -> table.row(member.id(), member.clientId(), member.host()));
+            return table;
+        }
         var table = new Table("member", "client", "host", "partitions");
         members.forEach(member -> table.row(
                 member.id(),
                 member.clientId(),
                 member.host(),
-                member.assignment().stream().sorted().map(String::valueOf).toList()));
+                member.hasMalformedAssignment()
+                        ? null
+                        : member.assignment().stream()
+                                .sorted()
+                                .map(String::valueOf)
+                                .toList()));
         return table;
     }
 }

@@ -18,7 +18,9 @@ import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.PartitionLeaders;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.text.Escapes;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 
 /** Prints the output of {@code kafka-consumer-groups.sh --describe}. */
@@ -43,8 +45,10 @@ final class GroupDescriptions {
             } catch (ApiException e) {
                 throw new ApiException(e.error(), JavaErrors.describe(e));
             }
+            requireConsumers(groups.get(name), "");
         }
         for (var group : groups.values()) {
+            group.warnings().forEach(warning -> call.streams().err().println("\nWarning: " + Escapes.name(warning)));
             if (group.state().equals("Empty")) {
                 call.streams().err().println("\nConsumer group '" + group.id() + "' has no active members.");
             } else if (!group.state().equals("Stable")) {
@@ -57,6 +61,16 @@ final class GroupDescriptions {
             } else {
                 printOffsets(group);
             }
+        }
+    }
+
+    /** @param wrapper what Kafka's script prints before the cause */
+    static void requireConsumers(GroupDescription group, String wrapper) {
+        if (!group.readsTopics()) {
+            throw new ApiException(
+                    ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+                    wrapper + "java.lang.IllegalArgumentException: GroupId " + Escapes.name(group.id())
+                            + " is not a consumer group (" + Escapes.name(group.protocolType()) + ").");
         }
     }
 

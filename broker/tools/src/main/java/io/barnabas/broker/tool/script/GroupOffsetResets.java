@@ -127,7 +127,9 @@ final class GroupOffsetResets {
 
     private String state(String group) throws IOException {
         try {
-            return new GroupAdmin(call.client()).describe(group).state();
+            var described = new GroupAdmin(call.client()).describe(group);
+            GroupDescriptions.requireConsumers(described, "java.util.concurrent.ExecutionException: ");
+            return described.state();
         } catch (ApiException e) {
             if (e.error() == ErrorCode.GROUP_ID_NOT_FOUND) {
                 return "Dead";
