@@ -59,7 +59,7 @@ public final class RegexSubscriptions {
     }
 
     private static String clientOf(Caller caller) {
-        return caller.clientHost();
+        return PatternQueue.clientOf(caller.principal(), caller.clientHost());
     }
 
     /** The work on one group's expressions. Only one thread at a time uses it. */

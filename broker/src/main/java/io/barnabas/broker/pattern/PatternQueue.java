@@ -1,13 +1,12 @@
 package io.barnabas.broker.pattern;
 
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+
+import io.barnabas.broker.pool.FairQueue;
+import io.barnabas.broker.request.Principal;
 
 /**
  * Runs the work on clients' patterns, one job at a time, so that all of them together take one core and the memory of
@@ -17,11 +16,13 @@ public final class PatternQueue {
     /** The time for matching one pattern with all topics, or with all transactional ids. */
     private static final long BUDGET_MS = 3_000;
 
+    private static final String ANONYMOUS = Principal.ANONYMOUS.text();
+
     private final Executor thread;
     private final LongSupplier nanoTime;
 
-    /** The jobs of each client, in the order of the turns. The first is the one that runs. Guarded by this object. */
-    private final Map<String, Queue<Runnable>> jobs = new LinkedHashMap<>();
+    /** Includes the job that runs, whose client therefore has its next turn after all others. Guarded by this object. */
+    private final FairQueue<Runnable> jobs = new FairQueue<>();
 
     /** @param thread should have a stack of {@link BoundedPattern#STACK_BYTES} */
     public PatternQueue(Executor thread, LongSupplier nanoTime) {
@@ -29,10 +30,15 @@ public final class PatternQueue {
         this.nanoTime = nanoTime;
     }
 
+    /** Who shares turns: a principal, or without authentication an address. */
+    public static String clientOf(String principal, String address) {
+        return principal.equals(ANONYMOUS) ? address : principal;
+    }
+
     /**
      * Runs a job that handles one pattern. The future completes on this queue's thread.
      *
-     * @param client the same for all jobs that share their turns
+     * @param client see {@link #clientOf}
      */
     public <T> CompletableFuture<T> submit(String client, Function<MatchBudget, T> job) {
         return CompletableFuture.supplyAsync(
@@ -41,15 +47,14 @@ public final class PatternQueue {
 
     /** How many jobs of this client wait or run. */
     public synchronized int jobsOf(String client) {
-        var own = jobs.get(client);
-        return own == null ? 0 : own.size();
+        return jobs.waitingOf(client);
     }
 
     private void add(String client, Runnable task) {
         boolean wasIdle;
         synchronized (this) {
             wasIdle = jobs.isEmpty();
-            jobs.computeIfAbsent(client, unused -> new ArrayDeque<>()).add(task);
+            jobs.add(client, task);
         }
         if (wasIdle) {
             thread.execute(this::runNext);
@@ -57,26 +62,20 @@ public final class PatternQueue {
     }
 
     private void runNext() {
-        String client;
         Runnable task;
         synchronized (this) {
-            client = jobs.keySet().iterator().next();
-            task = jobs.get(client).element();
+            task = jobs.peek();
         }
         // The task passes every failure to its future.
         task.run();
-        if (endTurn(client)) {
+        if (endTurn()) {
             thread.execute(this::runNext);
         }
     }
 
     /** Returns whether more jobs wait. */
-    private synchronized boolean endTurn(String client) {
-        var own = jobs.remove(client);
-        own.remove();
-        if (!own.isEmpty()) {
-            jobs.put(client, own);
-        }
+    private synchronized boolean endTurn() {
+        jobs.poll();
         return !jobs.isEmpty();
     }
 }

@@ -67,6 +67,17 @@ class ClientMetricsTest {
     }
 
     @Test
+    void patternsBeyondTheLimitsSelectNoClientAndLeaveTheOthersAlone() {
+        subscription("a", "metrics", "no.", "match", "client_id=app|((a{1000}[(]){1000}[(]){1000}");
+        subscription("b", "metrics", "no.", "match", "client_id=(?i)app|\u1c80");
+        for (int i = 1; i <= 6; i++) {
+            subscription("c" + i, "metrics", "c" + i, "match", "client_id=app|(?:x{1000}){18}");
+        }
+        subscription("d", "metrics", "d", "match", "client_id=app");
+        assertEquals(List.of("c1", "c2", "c3", "c4", "c5", "d"), subscribe(ID).requestedMetrics());
+    }
+
+    @Test
     void aPatternOnWhichJavaWouldBacktrackForYearsIsMatchedAtOnce() {
         subscription("a", "metrics", "x.", "match", "client_id=(.*a){30}");
         client = client("a".repeat(1_000) + "b");

@@ -8,6 +8,7 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PatternQueueTest {
@@ -35,6 +36,14 @@ class PatternQueueTest {
         runAll();
         assertTrue(failed.isCompletedExceptionally());
         assertEquals("done", next.getNow(null));
+    }
+
+    @Test
+    void aUserGetsNoMoreTurnsFromMoreAddresses() {
+        assertEquals(PatternQueue.clientOf("User:app", "/10.0.0.1"), PatternQueue.clientOf("User:app", "/10.0.0.2"));
+        assertNotEquals(
+                PatternQueue.clientOf("User:ANONYMOUS", "/10.0.0.1"),
+                PatternQueue.clientOf("User:ANONYMOUS", "/10.0.0.2"));
     }
 
     private void runAll() {

@@ -67,7 +67,8 @@ final class ListTransactionsHandler implements Handler<ListTransactionsRequest> 
         if (regex == null || regex.isEmpty()) {
             return listed;
         }
-        var client = context.clientAddress().toString();
+        var client = PatternQueue.clientOf(
+                context.principal().text(), context.clientAddress().toString());
         return listed.thenCompose(response -> {
             // Clients repeat a request after this error.
             return patterns.jobsOf(client) >= MAX_WAITING_JOBS
