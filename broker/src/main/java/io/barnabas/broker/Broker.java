@@ -126,7 +126,7 @@ public final class Broker implements AutoCloseable {
                 ? bootBroker(controllers, limits, telemetry, startedNanos)
                 : bootController(controllers, limits, telemetry);
         if (server != null && !config.adminListeners().isEmpty()) {
-            server.reportTo(status);
+            server.reportTo(status, controllers);
         } else if (server == null && controllers instanceof ControllerServer controller) {
             controller.reportTo(status);
         }

@@ -91,9 +91,10 @@ public interface BrokerEnvironment extends AutoCloseable {
     int connectionCount();
 
     /**
-     * Checks whether all I/O threads still run tasks. Waits for them, so the calling thread must be allowed to wait.
+     * Checks whether the I/O threads and the request threads still run tasks. Waits for the former, so the calling
+     * thread must be allowed to wait.
      *
-     * @return a sentence that names the threads that did not answer within {@code deadlineMs}; empty if all did
+     * @return a sentence that names the threads that hang or did not answer within {@code deadlineMs}; else empty
      */
     Optional<String> silentThreads(long deadlineMs);
 

@@ -22,6 +22,7 @@ import io.barnabas.broker.controlplane.lifecycle.FullDisks;
 import io.barnabas.broker.controlplane.lifecycle.MissingReplicas;
 import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
 import io.barnabas.broker.controlplane.lifecycle.Registration;
+import io.barnabas.broker.controlplane.lifecycle.SettingsReport;
 import io.barnabas.broker.controlplane.publisher.ChangeLogger;
 import io.barnabas.broker.controlplane.publisher.Cordons;
 import io.barnabas.broker.controlplane.publisher.MetadataPublisher;
@@ -70,6 +71,7 @@ public final class BrokerServer implements AutoCloseable {
     // Set by join().
     private LogStore logs;
     private volatile BrokerLifecycle lifecycle;
+    private SettingsReport settingsReport;
     private ReplicasPart replicas;
     private SharePart share;
     private ShareFetchPart shareFetch;
@@ -143,7 +145,7 @@ public final class BrokerServer implements AutoCloseable {
         var incarnationId = environment.newId();
         lifecycle = new BrokerLifecycle(
                 controller,
-                () -> metadata.image().index(),
+                () -> settingsReport.offset(metadata.image()),
                 timer,
                 clock,
                 Registration.of(config, identity, incarnationId, environment.advertisedListeners())
@@ -153,6 +155,7 @@ public final class BrokerServer implements AutoCloseable {
                 () -> ids(logs.offline()),
                 () -> ids(logs.cordoned()));
         replicas = new ReplicasPart(context, identity.clusterId(), logs, parts);
+        settingsReport = new SettingsReport(cluster(), lifecycle);
         var autoTopics = new AutoTopics(new Forwarding(controller, cluster(), timer), config, clock);
         share = new SharePart(context, replicas, autoTopics);
         shareFetch = new ShareFetchPart(context, replicas, share.states(), share.deadLetters());
@@ -216,7 +219,8 @@ public final class BrokerServer implements AutoCloseable {
                 new ElectionMetrics(telemetry)::apply,
                 replicas::configureCompaction,
                 change ->
-                        environment.maxConnections(nodeConfig.at(change.after()).intValue("max.connections"))));
+                        environment.maxConnections(nodeConfig.at(change.after()).intValue("max.connections")),
+                settingsReport::apply));
     }
 
     /** Starts to accept clients. Precondition: the stage of {@link #join} is complete. */
@@ -277,9 +281,9 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     /** Answers the admin endpoints from now on. Precondition: {@link #serve} has returned. */
-    void reportTo(NodeStatus status) {
+    void reportTo(NodeStatus status, ControlPlane controllers) {
         var health = new Health(
-                environment::silentThreads,
+                deadlineMs -> environment.silentThreads(deadlineMs).or(() -> controllers.silentThreads(deadlineMs)),
                 logs,
                 logs.offline(),
                 partitions(),

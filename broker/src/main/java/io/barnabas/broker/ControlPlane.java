@@ -2,6 +2,7 @@ package io.barnabas.broker;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
@@ -17,6 +18,11 @@ interface ControlPlane extends AutoCloseable {
 
     /** The port that each controller listener is bound to, by the listener's name. */
     Map<String, Integer> ports();
+
+    /** Like {@link BrokerEnvironment#silentThreads}, for the controller listeners. */
+    default Optional<String> silentThreads(long deadlineMs) {
+        return Optional.empty();
+    }
 
     /**
      * Returns once a controller is active, and this node has all metadata that was committed until then.

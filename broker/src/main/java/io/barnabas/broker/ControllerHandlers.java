@@ -12,6 +12,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.channel.LocalControllerChannel;
+import io.barnabas.broker.controlplane.lifecycle.SettingsConfirmation;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.handler.client.ApiVersionsHandler;
 import io.barnabas.broker.handler.client.Features;
@@ -72,6 +73,7 @@ final class ControllerHandlers {
             BrokerConfig config,
             Controller controller,
             AutoBalance balance,
+            SettingsConfirmation settings,
             Supplier<QuorumState> quorum,
             Cluster cluster,
             QuorumMember self,
@@ -91,12 +93,17 @@ final class ControllerHandlers {
         handlers.add(new AlterPartitionReassignmentsHandler(call(controller::alterPartitionReassignments)));
         handlers.add(new ListPartitionReassignmentsHandler(cluster));
         handlers.addAll(ConfigHandlers.ofController(
-                new NodeConfig(config), cluster, scoped::alterConfigs, scoped::incrementalAlterConfigs));
+                new NodeConfig(config),
+                cluster,
+                settings.confirming(scoped::alterConfigs),
+                settings.confirming(scoped::incrementalAlterConfigs)));
         handlers.add(new DescribeControllersHandler(cluster, self, quorum));
         var observers = new Observers(
-                call(controller::heartbeat), () -> controller.image().index(), clock);
+                settings.observing(call(controller::heartbeat)),
+                () -> controller.image().index(),
+                clock);
         handlers.add(new DescribeQuorumHandler(new QuorumDescription(quorum, cluster, self, observers, clock)));
-        handlers.add(new UpdateFeaturesHandler(call(controller::updateFeatures)));
+        handlers.add(new UpdateFeaturesHandler(settings.confirming(call(controller::updateFeatures))));
         handlers.add(new BrokerRegistrationHandler(call(controller::registerBroker)));
         handlers.add(new BrokerHeartbeatHandler(observers));
         handlers.add(new UnregisterBrokerHandler(call(controller::unregisterBroker)));
@@ -104,7 +111,7 @@ final class ControllerHandlers {
         handlers.add(new AlterPartitionHandler(call(controller::alterPartition)));
         handlers.add(new AllocateProducerIdsHandler(call(controller::allocateProducerIds)));
         handlers.add(new AssignReplicasToDirsHandler(call(controller::assignReplicasToDirs)));
-        handlers.addAll(SecurityHandlers.ofController(config, controller, cluster, clock));
+        handlers.addAll(SecurityHandlers.ofController(config, controller, settings, cluster, clock));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
         handlers.add(new BalanceReportHandler(balance::describe));

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
 import io.barnabas.broker.admin.ControllerMetrics;
+import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
 import io.barnabas.broker.balance.AutoBalance;
 import io.barnabas.broker.client.HostPort;
@@ -17,6 +19,7 @@ import io.barnabas.broker.controlplane.channel.ActiveControllerChannel;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.channel.LocalControllerChannel;
 import io.barnabas.broker.controlplane.lifecycle.ControllerLifecycle;
+import io.barnabas.broker.controlplane.lifecycle.SettingsConfirmation;
 import io.barnabas.broker.controlplane.quorum.ConnectedNodes;
 import io.barnabas.broker.controlplane.quorum.ControllerAddresses;
 import io.barnabas.broker.controlplane.quorum.FirstQuorum;
@@ -37,6 +40,7 @@ import io.barnabas.broker.handler.controller.MetadataFeedHandler;
 import io.barnabas.broker.handler.controller.RaftMessageHandler;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;
+import io.barnabas.broker.network.LoopProbe;
 import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.peer.LifelineConnections;
 import io.barnabas.broker.network.peer.PeerConnections;
@@ -70,6 +74,7 @@ final class ControllerServer implements ControlPlane {
     private final StartedParts parts = new StartedParts();
     private final ConnectionLimits limits;
     private final IoThreads threads;
+    private final LoopProbe probe;
     private final NetworkServer network;
     private final BoundListeners listeners;
     private PeerSettings peerSettings;
@@ -84,6 +89,7 @@ final class ControllerServer implements ControlPlane {
         this.security = security;
         this.limits = limits;
         threads = parts.add(new IoThreads("controller-io", IO_THREADS));
+        probe = new LoopProbe(threads);
         network = parts.add(new NetworkServer(threads, BoundListeners.settings(config), limits, security.guards()));
         listeners = new BoundListeners(config, config.controllerListeners(), network);
     }
@@ -140,10 +146,13 @@ final class ControllerServer implements ControlPlane {
         var balance = parts.add(new AutoBalance(config, node.controller(), node::lead, balancing, timer, Clock.SYSTEM));
         balance.registerMetrics(telemetry);
         node.metadata().listen(balance::apply);
+        var settings = new SettingsConfirmation(() -> node.metadata().image().index(), timer);
+        node.metadata().listen(settings::apply);
         var handlers = ControllerHandlers.all(
                 config,
                 node.controller(),
                 balance,
+                settings,
                 node.quorum()::describe,
                 cluster,
                 self,
@@ -282,11 +291,18 @@ final class ControllerServer implements ControlPlane {
         return new PeerConnections(threads, limits, peerSettings, addresses);
     }
 
+    @Override
+    public Optional<String> silentThreads(long deadlineMs) {
+        return network.stalledThreads()
+                .or(() -> probe.silent(deadlineMs))
+                .map(reason -> "The controller listeners are not served. " + reason);
+    }
+
     /** Answers the admin endpoints of a node without a broker. Precondition: {@link #start} has returned. */
     void reportTo(NodeStatus status) {
         var pages = new WebPageEntrance((path, query) -> null, () -> Site.ofController(config, node.metadata()::image));
         status.started(
-                () -> CheckResult.pass("ok"),
+                () -> silentThreads(Health.PROBE_MS).map(CheckResult::fail).orElseGet(() -> CheckResult.pass("ok")),
                 () -> isWithoutLeader() && follower.leaderId() == MetadataNode.Lead.NOBODY
                         ? CheckResult.fail("No controller is active.")
                         : CheckResult.pass("ready"),

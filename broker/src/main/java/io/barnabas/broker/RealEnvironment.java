@@ -191,7 +191,7 @@ final class RealEnvironment implements BrokerEnvironment {
 
     @Override
     public Optional<String> silentThreads(long deadlineMs) {
-        return probe.silent(deadlineMs);
+        return network.stalledThreads().or(() -> probe.silent(deadlineMs));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.barnabas.broker.balance.AutoBalance;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.lifecycle.SettingsConfirmation;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
@@ -15,6 +16,7 @@ import io.barnabas.broker.format.Release;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.controller.ControllerConfig;
@@ -64,15 +66,19 @@ public final class InProcessController {
             AutoBalance balance,
             CommittedMetadata metadata,
             Quorum quorum,
+            Timer timer,
             Clock clock,
             Handler<?>... ofQuorum) {
         var cluster = Cluster.withoutReplicas(config.nodeId(), identity.clusterId());
         metadata.listen(cluster::apply);
+        var settings = new SettingsConfirmation(() -> metadata.image().index(), timer);
+        metadata.listen(settings::apply);
         var self = new QuorumMember(config.kraftVersion(), identity.metadataDirId(), new TreeMap<>());
         return ControllerHandlers.all(
                 config,
                 controller,
                 balance,
+                settings,
                 quorum::describe,
                 cluster,
                 self,

@@ -21,8 +21,8 @@ import io.barnabas.storage.store.LogStore;
  * disk is full: a restart frees no space, and clients must still be able to read and delete records. Both checks
  * therefore pass, but their text says that the disk is full.
  *
- * @param silentThreads takes a timeout in ms, and names the network threads that did not respond within it; empty if
- *     all did
+ * @param silentThreads takes a timeout in ms, and names the network threads that did not respond within it, or the
+ *     request threads that hang; empty if all work
  * @param lostAtStart the log directories that were already offline when the broker began to serve clients
  * @param serving whether the broker serves clients
  * @param namesTopics false on a secured node, because anybody may read the checks
@@ -36,10 +36,10 @@ public record Health(
         BrokerLifecycle lifecycle,
         BooleanSupplier serving,
         boolean namesTopics) {
-    private static final long PROBE_MS = 2_000;
+    public static final long PROBE_MS = 2_000;
 
     /**
-     * Fails if a restart might fix the problem: a network thread hangs, or a log directory has failed since the start.
+     * Fails if a restart might fix the problem: requests are not served, or a log directory has failed since the start.
      * A directory that was already offline at the start does not count, because another restart would not help. A node
      * that cannot follow its metadata exits by itself.
      */

@@ -17,6 +17,7 @@ import java.util.function.ToIntFunction;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.CoordinatorRecordLimit;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
@@ -41,7 +42,6 @@ import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.Message;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.HeapShare;
@@ -107,7 +107,7 @@ public final class GroupCoordinator {
             Clock clock,
             Supplier<Uuid> ids) {
         var config = nodeConfig.at(MetadataImage.EMPTY);
-        var groupConfig = configOf(config);
+        var groupConfig = configOf(config, cluster);
         var metadata = new GroupMetadata(nodeConfig);
         var consumerConfig = consumerConfigOf(config, metadata);
         var totals = new GroupTotals();
@@ -219,7 +219,7 @@ public final class GroupCoordinator {
                 metadata::pace);
     }
 
-    private static GroupConfig configOf(BrokerConfig config) {
+    private static GroupConfig configOf(BrokerConfig config, Cluster cluster) {
         return new GroupConfig(
                 config.intValue("group.min.session.timeout.ms"),
                 config.intValue("group.max.session.timeout.ms"),
@@ -228,7 +228,7 @@ public final class GroupCoordinator {
                 config.intValue("offset.metadata.max.bytes"),
                 TimeUnit.MINUTES.toMillis(config.intValue("offsets.retention.minutes")),
                 config.longValue("offsets.retention.check.interval.ms"),
-                config.messageMaxBytes() - RecordBatch.HEADER_SIZE_BYTES);
+                new CoordinatorRecordLimit(config, cluster, TOPIC));
     }
 
     public GroupConfig config() {

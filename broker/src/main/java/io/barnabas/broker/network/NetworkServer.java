@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -122,6 +123,11 @@ public final class NetworkServer implements AutoCloseable {
         connection.whenOfNode(() -> PeerSockets.detectSilence(channel));
         open.add(channel);
         pipeline.addTo(channel, connection);
+    }
+
+    /** A sentence if the threads for long requests or for logins hang; empty if they do not. */
+    public Optional<String> stalledThreads() {
+        return requestThreads.stall();
     }
 
     /** Stops accepting and ends all connections. */

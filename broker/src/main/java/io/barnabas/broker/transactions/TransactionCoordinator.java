@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.CoordinatorRecordLimit;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.transaction.MarkersDue;
@@ -33,7 +34,6 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
 import io.barnabas.protocol.message.AddPartitionsToTxnResponse;
-import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.Message;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.HeapShare;
@@ -85,7 +85,7 @@ public final class TransactionCoordinator {
                 config.intValue("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
                 config.intValue("transactional.id.expiration.ms"),
                 config.intValue("transaction.remove.expired.transaction.cleanup.interval.ms"),
-                config.messageMaxBytes() - RecordBatch.HEADER_SIZE_BYTES);
+                new CoordinatorRecordLimit(config, cluster, TOPIC));
         var pools = new CoordinatorPools(TOPIC, cluster, partitions, clock);
         this.ids = pools.create(
                 HeapShare.TRANSACTIONAL_IDS,

@@ -124,7 +124,15 @@ final class SimulatedNode {
         var balance = new AutoBalance(config, controller, () -> lead, process.newThread(), process.timer(), events);
         metadata.listen(balance::apply);
         var handlers = InProcessController.handlers(
-                config, identity, controller, balance, metadata, member, events, new MetadataFeedHandler(feed::ask));
+                config,
+                identity,
+                controller,
+                balance,
+                metadata,
+                member,
+                process.timer(),
+                events,
+                new MetadataFeedHandler(feed::ask));
         process.serveController(handlers);
         try {
             member.start(new Following(feed));

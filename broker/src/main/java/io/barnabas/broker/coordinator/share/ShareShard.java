@@ -3,6 +3,7 @@ package io.barnabas.broker.coordinator.share;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
@@ -51,10 +52,14 @@ public final class ShareShard implements Shard {
     /**
      * The settings of a shard.
      *
-     * @param maxRecordBytes the size of the largest record that the log takes
+     * @param recordLimit the bytes of the largest record that the log takes now
      * @param maxKeyBytes what the keys of a shard may take, in the heap and in one round of snapshots
      */
-    public record Config(int updatesPerSnapshot, long pruneIntervalMs, int maxRecordBytes, long maxKeyBytes) {}
+    public record Config(int updatesPerSnapshot, long pruneIntervalMs, IntSupplier recordLimit, long maxKeyBytes) {
+        public int maxRecordBytes() {
+            return recordLimit.getAsInt();
+        }
+    }
 
     private final class Entry {
         /** The principal is not known here, so the memory is counted by group. */

@@ -6,6 +6,7 @@ import java.util.List;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.Forwarding;
+import io.barnabas.broker.controlplane.lifecycle.SettingsConfirmation;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.UnsupportedLog;
 import io.barnabas.broker.security.token.TokenSecret;
@@ -18,16 +19,16 @@ public final class SecurityHandlers {
 
     /** The handlers of a controller, whose cluster shows the newest committed metadata. */
     public static List<Handler<?>> ofController(
-            BrokerConfig config, Controller controller, Cluster cluster, Clock clock) {
+            BrokerConfig config, Controller controller, SettingsConfirmation settings, Cluster cluster, Clock clock) {
         var changes = new LocalChanges(config, controller, clock);
         var handlers = common(config, cluster, clock);
-        handlers.add(new CreateAclsHandler(changes::createAcls, config.enforcesAcls()));
-        handlers.add(new DeleteAclsHandler(changes::deleteAcls, config.enforcesAcls()));
-        handlers.add(new AlterUserScramCredentialsHandler(changes::alterUsers));
-        handlers.add(new AlterClientQuotasHandler(changes::alterQuotas));
-        handlers.add(new CreateDelegationTokenHandler(changes::createToken));
-        handlers.add(new RenewDelegationTokenHandler(changes::renewToken));
-        handlers.add(new ExpireDelegationTokenHandler(changes::expireToken));
+        handlers.add(new CreateAclsHandler(settings.confirming(changes::createAcls), config.enforcesAcls()));
+        handlers.add(new DeleteAclsHandler(settings.confirming(changes::deleteAcls), config.enforcesAcls()));
+        handlers.add(new AlterUserScramCredentialsHandler(settings.confirming(changes::alterUsers)));
+        handlers.add(new AlterClientQuotasHandler(settings.confirming(changes::alterQuotas)));
+        handlers.add(new CreateDelegationTokenHandler(settings.confirming(changes::createToken)));
+        handlers.add(new RenewDelegationTokenHandler(settings.confirming(changes::renewToken)));
+        handlers.add(new ExpireDelegationTokenHandler(settings.confirming(changes::expireToken)));
         return handlers;
     }
 

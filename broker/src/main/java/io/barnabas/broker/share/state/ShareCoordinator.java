@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.CoordinatorRecordLimit;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Effect;
@@ -30,7 +31,6 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.HeapShare;
@@ -78,7 +78,7 @@ public final class ShareCoordinator {
         var shardConfig = new ShareShard.Config(
                 config.intValue("share.coordinator.snapshot.update.records.per.snapshot"),
                 config.intValue("share.coordinator.state.topic.prune.interval.ms"),
-                config.messageMaxBytes() - RecordBatch.HEADER_SIZE_BYTES,
+                new CoordinatorRecordLimit(config, cluster, TOPIC),
                 Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 24));
         var pools = new CoordinatorPools(TOPIC, cluster, partitions, clock);
         this.keys = pools.create(

@@ -79,7 +79,8 @@ final class ShardDriver {
     }
 
     static GroupConfig config(int maxSize) {
-        return new GroupConfig(6_000, 1_800_000, INITIAL_DELAY_MS, maxSize, 4_096, RETENTION_MS, 600_000, 1_000_000);
+        return new GroupConfig(
+                6_000, 1_800_000, INITIAL_DELAY_MS, maxSize, 4_096, RETENTION_MS, 600_000, () -> 1_000_000);
     }
 
     static ConsumerGroupConfig consumerConfig(int maxSize, ConsumerGroupConfig.Migration migration) {

@@ -61,7 +61,7 @@ final class SimulatedWorld {
                 4_096,
                 LONG_RETENTION_MS,
                 600_000,
-                1_000_000);
+                () -> 1_000_000);
         shard = newShard();
         take(shard.loaded(now()));
         int size = 1 + random.nextInt(6);

@@ -45,7 +45,7 @@ class ShareShardTest {
 
     private ShareShard loaded() {
         var loaded = new ShareShard(
-                new ShareShard.Config(5, PRUNE_MS, 2_000, 1_000),
+                new ShareShard.Config(5, PRUNE_MS, () -> 2_000, 1_000),
                 key -> topics.contains(key.topicId()),
                 StateRoom.UNLIMITED,
                 StateRoom.UNLIMITED);

@@ -107,7 +107,7 @@ final class SimulatedTransactions {
     }
 
     private void load() {
-        var config = new TransactionConfig(10_000, Long.MAX_VALUE / 2, 3_600_000, 1_000_000);
+        var config = new TransactionConfig(10_000, Long.MAX_VALUE / 2, 3_600_000, () -> 1_000_000);
         coordinatorEpoch++;
         shard = new TransactionShard(
                 config,

@@ -50,7 +50,7 @@ class TransactionShardTest {
     @BeforeEach
     void load() {
         shard = new TransactionShard(
-                new TransactionConfig(CHECK_MS, WEEK_MS, HOUR_MS, 1_000),
+                new TransactionConfig(CHECK_MS, WEEK_MS, HOUR_MS, () -> 1_000),
                 () -> transactionVersion,
                 () -> nextProducerId < 0 ? -1 : nextProducerId++,
                 () -> firstProducerId,

@@ -46,9 +46,9 @@ public final class ConsumerProtocol implements GroupProtocol {
         this.replay = new ConsumerReplay(groups);
         this.rebalances = new ConsumerRebalances(groups, parts.counts());
         this.regexes =
-                new Regexes(config, groups, topics, hashes, parts.config().maxRecordBytes(), rebalances, writer);
+                new Regexes(config, groups, topics, hashes, parts.config().recordLimit(), rebalances, writer);
         var rules =
-                new MemberUpdate.Rules(config, hashes, regexes, parts.config().maxRecordBytes());
+                new MemberUpdate.Rules(config, hashes, regexes, parts.config().recordLimit());
         var downgrade = new Downgrade(parts.config(), config, groups, classic, topics, writer);
         var upgrade = new Upgrade(config, deadlines, hashes);
         this.departures = new ConsumerLeaves(groups, topics, hashes, downgrade, rebalances, writer);

@@ -2,6 +2,7 @@ package io.barnabas.broker.coordinator.group.consumer;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntSupplier;
 
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.records.ConsumerRecords;
@@ -44,7 +45,7 @@ public final class MemberUpdate {
      *
      * @param maxBytes the largest size of all records that one request leads to
      */
-    public record Rules(ConsumerGroupConfig config, TopicHashes hashes, Regexes regexes, int maxBytes) {
+    public record Rules(ConsumerGroupConfig config, TopicHashes hashes, Regexes regexes, IntSupplier maxBytes) {
         /**
          * Null if these records are small enough for the log. If the log rejected them, the shard would have to be
          * loaded again, and all its groups would be without a coordinator for a moment.
@@ -54,12 +55,13 @@ public final class MemberUpdate {
             for (var record : records.all()) {
                 sizeBytes += record.sizeBytes();
             }
-            return sizeBytes <= maxBytes
+            int limitBytes = maxBytes.getAsInt();
+            return sizeBytes <= limitBytes
                     ? null
                     : new Refusal(
                             ErrorCode.UNKNOWN_SERVER_ERROR,
                             "The records of this member and its group take " + sizeBytes + " bytes, but the limit is "
-                                    + maxBytes + " (message.max.bytes).");
+                                    + limitBytes + " (message.max.bytes).");
         }
     }
 

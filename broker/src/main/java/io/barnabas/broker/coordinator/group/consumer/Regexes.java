@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -36,7 +37,7 @@ public final class Regexes {
     private final Groups groups;
     private final Supplier<Topics> topics;
     private final TopicHashes hashes;
-    private final int maxBytes;
+    private final IntSupplier maxBytes;
     private final ConsumerRebalances rebalances;
     private final RecordWriter writer;
 
@@ -46,7 +47,7 @@ public final class Regexes {
             Groups groups,
             Supplier<Topics> topics,
             TopicHashes hashes,
-            int maxBytes,
+            IntSupplier maxBytes,
             ConsumerRebalances rebalances,
             RecordWriter writer) {
         this.config = config;
@@ -196,6 +197,6 @@ public final class Regexes {
     private boolean fits(ConsumerGroup group, String regex, Set<String> found) {
         var records = new ConsumerRecords(group.id());
         records.regex(regex, new ResolvedRegex(found, 0, 0));
-        return records.all().get(0).sizeBytes() <= maxBytes;
+        return records.all().get(0).sizeBytes() <= maxBytes.getAsInt();
     }
 }

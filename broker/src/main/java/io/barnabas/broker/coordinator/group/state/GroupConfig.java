@@ -1,5 +1,7 @@
 package io.barnabas.broker.coordinator.group.state;
 
+import java.util.function.IntSupplier;
+
 /**
  * The broker's settings for classic groups and offsets.
  *
@@ -10,7 +12,7 @@ package io.barnabas.broker.coordinator.group.state;
  * @param offsetMetadataMaxLength {@code offset.metadata.max.bytes}; Kafka counts characters
  * @param offsetsRetentionMs {@code offsets.retention.minutes}
  * @param offsetsRetentionCheckIntervalMs {@code offsets.retention.check.interval.ms}
- * @param maxRecordBytes a larger record is refused before it reaches the log
+ * @param recordLimit in bytes; it may change at run time. A larger record is refused before it reaches the log
  */
 public record GroupConfig(
         int minSessionTimeoutMs,
@@ -20,7 +22,11 @@ public record GroupConfig(
         int offsetMetadataMaxLength,
         long offsetsRetentionMs,
         long offsetsRetentionCheckIntervalMs,
-        int maxRecordBytes) {
+        IntSupplier recordLimit) {
     /** How long a JoinGroup may wait if its member does not know its id yet. After that, the member is removed. */
     public static final int NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60 * 1000;
+
+    public int maxRecordBytes() {
+        return recordLimit.getAsInt();
+    }
 }
