@@ -20,6 +20,8 @@ public final class Descriptors {
      */
     private static final int SPARE = 96;
 
+    private static final int VERY_LOW_LIMIT = 760;
+
     /** There is a reserve for connections to the controller, one for those to the broker, and one for outgoing ones. */
     private static final int RESERVES = 3;
 
@@ -50,9 +52,9 @@ public final class Descriptors {
                         limit() - open() - logFilesToOpen - SPARE - forAdminPort() - RESERVES * forNodes()));
     }
 
-    /** Under a very low limit, a full admin port takes the rest from {@link #SPARE}. */
+    /** Under a very low limit, clients need all that is left, and a full admin port takes from {@link #SPARE}. */
     private static long forAdminPort() {
-        return Math.min(AdminHttpServer.MAX_DESCRIPTORS, limit() / 15);
+        return Math.min(AdminHttpServer.MAX_DESCRIPTORS, Math.max(0, limit() - VERY_LOW_LIMIT) / 4);
     }
 
     /** The size of each reserve for connections between nodes. Two nodes have up to four connections of each kind. */

@@ -45,7 +45,7 @@ public final class AdminTls implements AutoCloseable {
     }
 
     /**
-     * A context that always has the current certificates, because the JDK's HTTPS server keeps the one with which it
+     * A context that always has the current certificates, because the admin port keeps the one with which it
      * starts. Its default parameters are the configured ones.
      */
     public SSLContext context() {

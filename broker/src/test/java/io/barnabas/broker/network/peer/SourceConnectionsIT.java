@@ -368,7 +368,7 @@ class SourceConnectionsIT {
             assertFails(
                     BOOTSTRAP,
                     "cannot be used. It must be a readable text file with the line bootstrap.servers=" + source
-                            + ". The broker's log says what is wrong.");
+                            + ". The broker's log says what is wrong");
             assertEquals(1, log.lines(cause).size(), log.lines()::toString);
         }
     }
