@@ -68,7 +68,7 @@ final class GreedyNode implements AutoCloseable {
             settings.put("group." + protocol + ".max.session.timeout.ms", "1800000");
         }
         settings.put("group.streams.initial.rebalance.delay.ms", "0");
-        broker = new ChildBroker(Product.BARNABAS, home, settings, List.of("-Xmx128m"));
+        broker = new ChildBroker(Product.BARNABAS, home, settings, List.of("-Xmx128m", "-Xlog:gc:file=gc-%p.log"));
         var release = System.getProperty("greedy.release");
         broker.install(release == null ? null : Path.of(release));
     }

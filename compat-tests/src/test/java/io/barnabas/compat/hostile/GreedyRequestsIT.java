@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.barnabas.compat.differential.Connection;
 import io.barnabas.compat.differential.SampleRequest;
@@ -16,8 +17,10 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +63,26 @@ class GreedyRequestsIT {
         run(seed, true);
     }
 
+    /** When hoards follow each other, the first fills their pool, which hides what the pool forgets to count. */
+    @Tag("long")
+    @TestFactory
+    Stream<DynamicTest> eachHoardAlone() {
+        var hoards = StateHoard.all(() -> node.topicId());
+        return hoards.stream()
+                .filter(hoard -> ONLY.matcher(hoard.name()).find())
+                .map(hoard -> DynamicTest.dynamicTest(hoard.name(), () -> {
+                    try (var started = new GreedyNode(home.resolve("node-" + hoards.indexOf(hoard)));
+                            var user = started.logIn(GreedyNode.GREEDY)) {
+                        node = started;
+                        node.setUp();
+                        System.out.println(hoard.fill(user));
+                        node.assertServesOther();
+                        assertOtherCanBegin();
+                        node.restart();
+                    }
+                }));
+    }
+
     private void run(long seed, boolean withEveryInflation) throws IOException {
         isThorough = withEveryInflation;
         random = new Random(seed);
@@ -74,7 +97,7 @@ class GreedyRequestsIT {
                 hoard.fill(user);
             }
 
-            var hoards = new ArrayList<>(StateHoard.all(node.topicId()));
+            var hoards = new ArrayList<>(StateHoard.all(node::topicId));
             Collections.shuffle(hoards, random);
             hoards.forEach(hoard -> step("hoard " + hoard.name(), () -> System.out.println(hoard.fill(user))));
             step("the other user begins something new", this::assertOtherCanBegin);

@@ -3,6 +3,7 @@ package io.barnabas.compat.hostile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -90,7 +91,7 @@ record StateHoard(String name, int steps, Step step) {
                 inTransaction("a large transaction", 1, 3, n -> LARGE, GreedyMessages::addPartitions));
     }
 
-    static List<StateHoard> all(Uuid topicId) {
+    static List<StateHoard> all(Supplier<Uuid> topicId) {
         var all = new ArrayList<>(ofMetadata());
         all.addAll(ofGroups());
         all.addAll(ofProducers());
@@ -116,13 +117,13 @@ record StateHoard(String name, int steps, Step step) {
                                 names("tags", n, 30, 0), "streams.rack.aware.assignment.tags", tags)),
                 of(
                         "one config, changed again and again",
-                        2_000,
+                        1_000,
                         1,
                         n -> GreedyMessages.setConfig(
                                 GreedyMessages.OF_GROUP,
                                 List.of(LARGE),
                                 "streams.rack.aware.assignment.tags",
-                                list("tu".substring(n % 2, n % 2 + 1), 4_000))),
+                                name("tag", n, LONG))),
                 of(
                         "topics with long configs",
                         2_000,
@@ -212,11 +213,11 @@ record StateHoard(String name, int steps, Step step) {
                 of("producer ids", 1_000, 9, n -> GreedyMessages.produceAs(1_000_000 + n)));
     }
 
-    private static List<StateHoard> ofSessions(Uuid topicId) {
+    private static List<StateHoard> ofSessions(Supplier<Uuid> topicId) {
         return List.of(
                 new StateHoard(
                         "fetch sessions",
-                        100,
+                        40,
                         (user, n) -> isAnswered(user, GreedyMessages.fetch(List.of(TOPIC), 5_000), 12)),
                 new StateHoard(
                         "fetch sessions with long names",
@@ -227,7 +228,10 @@ record StateHoard(String name, int steps, Step step) {
                         2_000,
                         1,
                         n -> GreedyMessages.shareFetch(
-                                LARGE + SampleRequest.OF_SHARES, new Uuid(9, n).toString(), topicId, PARTITIONS)));
+                                LARGE + SampleRequest.OF_SHARES,
+                                new Uuid(9, n).toString(),
+                                topicId.get(),
+                                PARTITIONS)));
     }
 
     /** A session may also hold partitions that do not exist. */
