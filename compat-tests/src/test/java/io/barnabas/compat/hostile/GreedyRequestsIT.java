@@ -170,7 +170,7 @@ class GreedyRequestsIT {
                 var response = user.send(frame) ? user.receive() : null;
                 if (response != null) {
                     if (frame.remaining() + response.remaining() > mostBytes) {
-                        mostBytes = frame.remaining() + response.remaining();
+                        mostBytes = (long) frame.remaining() + response.remaining();
                         dearest = frame;
                     }
                     break;

@@ -36,7 +36,7 @@ final class UserShare {
 
     /** Returns null if the user may add this. */
     Refusal refusal(OwnedAmount more) {
-        if (excess(ofAllUsers, more) == null || remembered.isKnown() && excess(remembered, more) == null) {
+        if (excess(ofAllUsers, more) == null || (remembered.isKnown() && excess(remembered, more) == null)) {
             return null;
         }
         if (!hasCounted && !remembered.isExactAt(index)) {
