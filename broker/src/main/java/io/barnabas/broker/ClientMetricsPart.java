@@ -1,6 +1,7 @@
 package io.barnabas.broker;
 
 import java.util.List;
+import java.util.SplittableRandom;
 
 import io.barnabas.broker.clientmetrics.ClientMetrics;
 import io.barnabas.broker.clientmetrics.Exporter;
@@ -28,6 +29,7 @@ final class ClientMetricsPart {
                 environment.threads(),
                 environment.timer(),
                 environment.clock(),
+                new SplittableRandom(environment.newId().leastSignificantBits())::nextDouble,
                 context.telemetry()));
         var metrics = new ClientMetrics(
                 context.config(),

@@ -5,11 +5,11 @@ import java.io.IOException;
 /** Receives OTLP requests. Its {@code toString} may be logged. */
 public interface Endpoint {
     /**
-     * Sends one request, waits for the response, and returns its HTTP status. One thread at a time.
+     * Sends one request, and waits for the response. One thread at a time.
      *
      * @throws IOException if there is no response; its message may be logged
      */
-    int post(byte[] body) throws IOException;
+    OtlpResponse post(byte[] body) throws IOException;
 
     /** Makes the request that is under way fail, if there is one. Any thread that may wait. */
     void abort();

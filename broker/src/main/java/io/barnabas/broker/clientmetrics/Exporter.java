@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleSupplier;
 
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.text.Escapes;
@@ -41,7 +42,9 @@ public final class Exporter implements AutoCloseable {
     private final Threads.Pool threads;
     private final Timer timer;
     private final Clock clock;
+    private final DoubleSupplier random;
     private final LongAdder sent;
+    private final LongAdder rejected;
     private final LongAdder overflowed;
     private final LongAdder refused;
     private final LongAdder failures;
@@ -55,18 +58,25 @@ public final class Exporter implements AutoCloseable {
 
     // For the thread that drains.
     private long pauseMs = FIRST_PAUSE_MS;
+    private long retryAfterMs;
     private long nextWarningAt;
     private boolean hasWarned;
     private int toSendAlone;
 
-    public Exporter(Endpoint endpoint, Threads threads, Timer timer, Clock clock, Telemetry telemetry) {
+    /** @param random gives numbers from 0 to 1 */
+    public Exporter(
+            Endpoint endpoint, Threads threads, Timer timer, Clock clock, DoubleSupplier random, Telemetry telemetry) {
         this.endpoint = endpoint;
         // The second thread aborts a request in which the first is stuck.
         this.threads = threads.pool("otlp", 2);
         this.timer = timer;
         this.clock = clock;
+        this.random = random;
         nextWarningAt = clock.nanoTime();
         sent = telemetry.counter(METRIC + "sent_total", "Pushes of clients that the endpoint has taken.");
+        rejected = telemetry.counter(
+                METRIC + "rejected_data_points_total",
+                "Data points that the endpoint has dropped from pushes it took.");
         var dropped = "Pushes of clients that are lost.";
         overflowed = telemetry.counter(METRIC + "dropped_total", dropped, "reason", "queue_full");
         refused = telemetry.counter(METRIC + "dropped_total", dropped, "reason", "refused");
@@ -106,7 +116,8 @@ public final class Exporter implements AutoCloseable {
         for (var batch = take(); !batch.isEmpty(); batch = take()) {
             if (!send(batch)) {
                 putBack(batch);
-                long delayMs = pauseMs;
+                // Up to half as long again, so that the brokers of a cluster do not all come back at once.
+                long delayMs = (long) (Math.max(pauseMs, retryAfterMs) * (1 + random.getAsDouble() / 2));
                 pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
                 later(delayMs, this::drain);
                 return;
@@ -143,21 +154,30 @@ public final class Exporter implements AutoCloseable {
 
     /** Returns false if the same pushes are to be sent again after a pause. */
     private boolean send(List<byte[]> batch) {
-        int status;
+        OtlpResponse response;
+        retryAfterMs = 0;
         try {
-            status = post(batch);
+            response = post(batch);
         } catch (IOException e) {
             failed("does not answer (" + e.getMessage() + "). The newest metrics are kept for it");
             return false;
         }
+        int status = response.status();
         if (TEMPORARY.contains(status)) {
+            retryAfterMs = response.retryAfterMs(clock.nowMs());
             failed("responds with the HTTP status " + status + ". The newest metrics are kept for it");
             return false;
         }
         toSendAlone = Math.max(0, toSendAlone - 1);
         if (status / 100 == 2) {
             sent.add(batch.size());
-            if (hasWarned) {
+            rejected.add(response.rejectedDataPoints());
+            if (response.rejectedDataPoints() > 0) {
+                // OTLP forbids to send them again.
+                warn("has dropped " + response.rejectedDataPoints() + " data points: " + response.message());
+            } else if (!response.message().isEmpty()) {
+                warn("warns: " + response.message());
+            } else if (hasWarned) {
                 hasWarned = false;
                 LOG.info("The endpoint for client telemetry at {} takes metrics again.", endpoint);
             }
@@ -177,7 +197,7 @@ public final class Exporter implements AutoCloseable {
         return status == HttpURLConnection.HTTP_BAD_REQUEST || status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE;
     }
 
-    private int post(List<byte[]> batch) throws IOException {
+    private OtlpResponse post(List<byte[]> batch) throws IOException {
         // Messages that follow each other are one message with the entries of all.
         var body = new ByteArrayOutputStream();
         batch.forEach(body::writeBytes);
@@ -192,6 +212,10 @@ public final class Exporter implements AutoCloseable {
 
     private void failed(String what) {
         failures.increment();
+        warn(what);
+    }
+
+    private void warn(String what) {
         long now = clock.nanoTime();
         if (now - nextWarningAt >= 0 && !isClosed()) {
             nextWarningAt = now + WARNING_NANOS;

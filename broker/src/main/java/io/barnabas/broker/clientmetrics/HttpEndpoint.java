@@ -26,7 +26,7 @@ public final class HttpEndpoint implements Endpoint {
     }
 
     @Override
-    public int post(byte[] body) throws IOException {
+    public OtlpResponse post(byte[] body) throws IOException {
         try {
             var http = (HttpURLConnection) url.target().toURL().openConnection();
             underWay = http;
@@ -43,11 +43,13 @@ public final class HttpEndpoint implements Endpoint {
             }
             int status = http.getResponseCode();
             try (var in = status < HttpURLConnection.HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
-                if (in != null && in.readNBytes(MAX_RESPONSE_BYTES).length == MAX_RESPONSE_BYTES) {
+                var content = in == null ? new byte[0] : in.readNBytes(MAX_RESPONSE_BYTES);
+                var response = OtlpResponse.of(status, http.getHeaderField("Retry-After"), content);
+                if (content.length == MAX_RESPONSE_BYTES) {
                     http.disconnect();
                 }
+                return response;
             }
-            return status;
         } catch (SocketException | InterruptedIOException | UnknownHostException | SSLException e) {
             abort();
             throw new IOException(e.getClass().getSimpleName() + ": " + e.getMessage(), e);

@@ -134,6 +134,16 @@ class ClientTelemetryIT {
     }
 
     @Test
+    void theResponseHasTheEndpointsRetryAfter() throws Exception {
+        try (var collector = new MockCollector()) {
+            collector.stall().complete(429);
+            var endpoint = new HttpEndpoint(
+                    OtlpUrl.of(TestBroker.config(Map.of(KEY, collector.url()))).orElseThrow());
+            assertEquals(new OtlpResponse(429, "1", 0, ""), endpoint.post(new byte[0]));
+        }
+    }
+
+    @Test
     void abortingEndsARequestThatGetsNoResponse() throws Exception {
         try (var collector = new MockCollector()) {
             var unused = collector.stall();

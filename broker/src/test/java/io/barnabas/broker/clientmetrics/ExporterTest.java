@@ -3,6 +3,7 @@ package io.barnabas.broker.clientmetrics;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.ToIntFunction;
@@ -12,6 +13,8 @@ import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.storage.runtime.Threads;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,9 +30,12 @@ class ExporterTest {
     private final Queue<Timeout> timeouts = new ArrayDeque<>();
     private final List<String> requests = new ArrayList<>();
     private ToIntFunction<String> status = body -> 200;
+    private String retryAfter;
+    private byte[] responseBody = {};
+    private double random;
     private int aborts;
     private final Exporter exporter =
-            new Exporter(new Scripted(), (name, count) -> new Pool(), this::schedule, () -> 0, telemetry);
+            new Exporter(new Scripted(), (name, count) -> new Pool(), this::schedule, () -> 0, () -> random, telemetry);
 
     private record Timeout(long delayMs, Runnable task) {}
 
@@ -63,6 +69,40 @@ class ExporterTest {
         assertEquals("abcdefg", requests.get(requests.size() - 1));
         assertEquals(7, count("sent_total"));
         assertEquals(7, count("failed_requests_total"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            120;                           0;   120000
+            120;                           0.5; 150000
+            Thu, 01 Jan 1970 00:02:00 GMT; 0;   120000
+            99999999999999999999;          0;   3600000
+            0;                             0;   1000
+            soon;                          1;   1500
+            """)
+    void thePauseFollowsRetryAfterAndHasJitter(String header, double chance, long pauseMs) {
+        status = body -> 429;
+        retryAfter = header;
+        random = chance;
+        offer("a");
+        runTasks();
+        assertEquals(pauseMs, fireTimeout());
+    }
+
+    @Test
+    void dataPointsThatASuccessRejectsAreCountedAndLoggedAndNotSentAgain() {
+        // partial_success { rejected_data_points: 3, error_message: "old\n" }
+        responseBody = HexFormat.of().parseHex("0a08" + "0803" + "12046f6c640a");
+        try (var log = CapturedLog.of(Exporter.class.getName())) {
+            offer("a");
+            runTasks();
+            responseBody = "<html>".getBytes(US_ASCII);
+            offer("b");
+            runTasks();
+            assertLinesMatch(List.of("WARN .* dropped 3 data points: old.*", "INFO .*"), log.lines());
+        }
+        assertEquals(List.of("a", "b"), requests);
+        assertEquals(3, count("rejected_data_points_total"));
     }
 
     @Test
@@ -158,14 +198,14 @@ class ExporterTest {
 
     private final class Scripted implements Endpoint {
         @Override
-        public int post(byte[] body) throws IOException {
+        public OtlpResponse post(byte[] body) throws IOException {
             var text = new String(body, US_ASCII);
             requests.add(text);
             int answer = status.applyAsInt(text);
             if (answer == NO_RESPONSE) {
                 throw new IOException("no response");
             }
-            return answer;
+            return OtlpResponse.of(answer, retryAfter, responseBody);
         }
 
         @Override

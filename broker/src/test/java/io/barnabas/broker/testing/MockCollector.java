@@ -38,6 +38,7 @@ public final class MockCollector implements AutoCloseable {
                     headers.getFirst("Content-Type"),
                     headers.getFirst("Authorization"),
                     MetricsData.parseFrom(exchange.getRequestBody())));
+            exchange.getResponseHeaders().set("Retry-After", "1");
             exchange.sendResponseHeaders(answer.join(), -1);
         }
     }
