@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.file.DescriptorShortage;
+import io.barnabas.storage.file.DirectReadBlocks;
 import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.OpenFiles;
@@ -35,6 +36,7 @@ public final class LogDirectory {
     private final Reserve reserve = new Reserve(this);
     private final DirectoryEntries entries = new DirectoryEntries(this);
     private final FlushTimes flushTimes;
+    private final DirectReadBlocks directReadBlocks;
     private final Object marker = new Object();
     /** Guarded by {@link #marker}. */
     private boolean isWrittenTo;
@@ -55,6 +57,11 @@ public final class LogDirectory {
         this.ids = ids;
         this.flushTimes = new FlushTimes(clock);
         this.whenOffline = whenOffline;
+        this.directReadBlocks = new DirectReadBlocks(files.disk(), path);
+    }
+
+    public DirectReadBlocks directReadBlocks() {
+        return directReadBlocks;
     }
 
     /** The {@code directory.id} of its meta.properties (KIP-858); empty if it has none. */

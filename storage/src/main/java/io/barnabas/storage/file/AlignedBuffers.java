@@ -7,8 +7,10 @@ import java.util.List;
 
 /** A limited number of buffers for direct reads. They are allocated when they are first needed, and kept. Thread-safe. */
 public final class AlignedBuffers {
-    static final int BLOCK_BYTES = 4 << 10;
+    /** Also the alignment of a buffer, and so the largest block size with which it can be used. */
     static final int BUFFER_BYTES = 64 << 10;
+    /** Aligning wastes up to one buffer, so several are cut from one allocation. */
+    private static final int BUFFERS_AT_ONCE = 16;
 
     private final ArrayDeque<ByteBuffer> free = new ArrayDeque<>();
     private long unallocated;
@@ -23,9 +25,8 @@ public final class AlignedBuffers {
             return List.of();
         }
         try {
-            for (; free.size() < count; unallocated--) {
-                free.push(ByteBuffer.allocateDirect(BUFFER_BYTES + BLOCK_BYTES - 1)
-                        .alignedSlice(BLOCK_BYTES));
+            while (free.size() < count) {
+                allocate((int) Math.min(unallocated, BUFFERS_AT_ONCE));
             }
         } catch (OutOfMemoryError e) {
             // Each further attempt would run the collector and wait, and requests need the memory more.
@@ -37,6 +38,14 @@ public final class AlignedBuffers {
             taken.add(free.pop().clear());
         }
         return taken;
+    }
+
+    private void allocate(int count) {
+        var memory = ByteBuffer.allocateDirect((count + 1) * BUFFER_BYTES - 1).alignedSlice(BUFFER_BYTES);
+        for (int i = 0; i < count; i++) {
+            free.push(memory.slice(i * BUFFER_BYTES, BUFFER_BYTES));
+        }
+        unallocated -= count;
     }
 
     synchronized void give(List<ByteBuffer> buffers) {

@@ -12,7 +12,6 @@ import java.util.Optional;
 
 import io.barnabas.protocol.wire.Chunk;
 
-import static io.barnabas.storage.file.AlignedBuffers.BLOCK_BYTES;
 import static io.barnabas.storage.file.AlignedBuffers.BUFFER_BYTES;
 
 /** A second descriptor of a file, which reads without the page cache (O_DIRECT). For one thread. */
@@ -75,11 +74,12 @@ public final class DirectFile implements Closeable {
      * Reads a range into memory. The result takes over the lease of the range.
      *
      * @param head what the range must begin with
+     * @param blockBytes from {@link DirectReadBlocks}
      * @return empty if there are too few buffers
      */
-    public Optional<Chunk.FileRange> load(Chunk.FileRange range, ByteBuffer head, AlignedBuffers pool)
+    public Optional<Chunk.FileRange> load(Chunk.FileRange range, ByteBuffer head, int blockBytes, AlignedBuffers pool)
             throws IOException {
-        int skipped = (int) (range.position() % BLOCK_BYTES);
+        int skipped = (int) (range.position() % blockBytes);
         long start = range.position() - skipped;
         long bytes = (long) skipped + range.sizeBytes();
         var buffers = pool.take((int) ((bytes + BUFFER_BYTES - 1) / BUFFER_BYTES));
@@ -88,7 +88,7 @@ public final class DirectFile implements Closeable {
         }
         try {
             int lastBytes = (int) ((bytes - 1) % BUFFER_BYTES + 1);
-            buffers.get(buffers.size() - 1).limit((lastBytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES);
+            buffers.get(buffers.size() - 1).limit((lastBytes + blockBytes - 1) / blockBytes * blockBytes);
             read(buffers.toArray(new ByteBuffer[0]), start, bytes);
             if (!buffers.get(0).slice(skipped, head.remaining()).equals(head)) {
                 throw new IOException("The file has changed at position " + range.position());

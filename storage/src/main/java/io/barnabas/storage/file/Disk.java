@@ -36,6 +36,11 @@ public interface Disk {
         return Optional.empty();
     }
 
+    /** The size of the blocks to which direct reads in a directory must be aligned. May be slow. */
+    default long blockBytes(Path directory) throws IOException {
+        return 4096;
+    }
+
     boolean exists(Path path);
 
     boolean isDirectory(Path path);

@@ -38,6 +38,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public long blockBytes(Path directory) throws IOException {
+        return Files.getFileStore(directory).getBlockSize();
+    }
+
+    @Override
     public boolean exists(Path path) {
         return Files.exists(path);
     }

@@ -60,6 +60,11 @@ final class SparingDisk implements Disk {
     }
 
     @Override
+    public long blockBytes(Path directory) throws IOException {
+        return disk.blockBytes(directory);
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         return open(() -> disk.list(directory));
     }

@@ -75,11 +75,15 @@ public final class OldRecords implements Closeable {
      * Reads the range into memory, or its start if it is larger than {@code maxBytes}. The first batch is never cut.
      * The result takes over the lease of the range.
      *
-     * @return empty if there are too few buffers, or if the log has changed its files
+     * @return empty if there are too few buffers, if the blocks of the file system are too large, or if the log has changed its files
      */
     public Optional<Chunk.FileRange> load(int maxBytes, AlignedBuffers buffers) throws IOException {
         // The file was opened by its name, which may belong to another log's file by now.
         if (log.isGone() || log.truncations() != truncations || !log.view().sameFiles(view)) {
+            return Optional.empty();
+        }
+        var blockBytes = log.directory().directReadBlocks().bytes();
+        if (blockBytes.isEmpty()) {
             return Optional.empty();
         }
         var head = ByteBuffer.allocate(HEAD_BYTES);
@@ -90,7 +94,11 @@ public final class OldRecords implements Closeable {
         }
         long firstBatchBytes = LENGTH_END + (long) head.getInt(LENGTH_AT);
         int bytes = (int) Math.min(range.sizeBytes(), Math.max(maxBytes, firstBatchBytes));
-        return file.load(new Chunk.FileRange(range.source(), range.position(), bytes), head.flip(), buffers);
+        return file.load(
+                new Chunk.FileRange(range.source(), range.position(), bytes),
+                head.flip(),
+                blockBytes.getAsInt(),
+                buffers);
     }
 
     @Override
