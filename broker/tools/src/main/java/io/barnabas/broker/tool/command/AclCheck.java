@@ -16,6 +16,7 @@ import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.AclWords;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.client.access.PatternType;
+import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.ResourcePattern;
 import io.barnabas.broker.client.acl.Decision;
 import io.barnabas.broker.client.acl.Decision.WithoutAcl;
@@ -39,7 +40,7 @@ final class AclCheck {
                         .withRequiredArg()
                         .describedAs("ADDRESS");
             },
-            call -> new AclCheck(call).run());
+            AclCheck::run);
 
     private static final int DENIED = 2;
     private static final String SUPER_USERS = "super.users";
@@ -57,32 +58,47 @@ final class AclCheck {
 
     private record Verdict(boolean allows, String decidedBy, String reason, Optional<Acl> acl) {}
 
-    private AclCheck(Call call) {
+    private AclCheck(Call call, Acl asked) {
         this.call = call;
-        principal = AclWords.principal(call.words().get(0));
-        resource = AclWords.resource(call.words().get(2));
-        operation = AclWords.operation(call.words().get(1), resource.type());
+        principal = asked.principal();
+        resource = asked.resource();
+        operation = asked.operation();
         address = call.value(AclCommands.HOST).map(AclWords::address);
         if (operation == Operation.ALL
                 || resource.patternType() == PatternType.PREFIXED
                 || resource.name().equals(Acl.WILDCARD)) {
-            throw new IllegalArgumentException("A broker checks one operation on one resource, so name one of each.");
+            throw new IllegalArgumentException(
+                    "A broker checks one operation on one resource, so name no prefix, no star and not \"all\".");
         }
     }
 
-    private void run() {
-        var verdict = verdict(call.client());
+    /** Checks each operation that "acl allow" would grant for the same words. */
+    private static void run(Call call) {
+        var words = call.words();
+        var checks = AclWords.acls(Permission.ALLOW, words.get(0), words.get(1), words.subList(2, 3), null).stream()
+                .map(asked -> new AclCheck(call, asked))
+                .toList();
+        var verdicts =
+                checks.stream().map(check -> check.verdict(call.client())).toList();
+        int denied = verdicts.stream().map(Verdict::allows).toList().indexOf(false);
         if (call.wantsJson()) {
-            printJson(verdict);
+            int deciding = Math.max(0, denied);
+            checks.get(deciding).printJson(verdicts.get(deciding));
         } else {
-            call.out()
-                    .println(Escapes.name(principal + (verdict.allows() ? " may " : " may not ")
-                            + AclWords.word(operation) + " " + AclWords.word(resource) + ". " + verdict.reason()));
-            notes.forEach(call.out()::println);
+            for (int i = 0; i < checks.size(); i++) {
+                checks.get(i).print(verdicts.get(i));
+            }
         }
-        if (!verdict.allows()) {
+        if (denied >= 0) {
             call.endWith(DENIED);
         }
+    }
+
+    private void print(Verdict verdict) {
+        call.out()
+                .println(Escapes.name(principal + (verdict.allows() ? " may " : " may not ") + AclWords.word(operation)
+                        + " " + AclWords.word(resource) + ". " + verdict.reason()));
+        notes.forEach(call.out()::println);
     }
 
     private void printJson(Verdict verdict) {

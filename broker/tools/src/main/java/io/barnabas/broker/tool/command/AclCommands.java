@@ -13,6 +13,7 @@ import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.ResourcePattern;
 import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.broker.client.access.Role;
+import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -122,11 +123,15 @@ final class AclCommands {
         hosts.forEach(host -> acls.addAll(named(call, permission, host)));
         new AclAdmin(call.client()).create(acls);
         acls.forEach(acl -> call.out().println("Added: " + AclWords.line(acl)));
+        call.out().flush();
+        AclWarnings.of(acls, () -> call.topics().all().keySet(), () -> new UserAdmin(call.client())
+                        .all()
+                        .keySet())
+                .forEach(call.streams().err()::println);
         boolean lacksGroup = permission == Permission.ALLOW
                 && AclWords.has(call.words().get(1), Role.CONSUMER)
                 && acls.stream().noneMatch(acl -> acl.resource().type() == ResourceType.GROUP);
         if (lacksGroup) {
-            call.out().flush();
             call.streams().err().println("To consume in a group, the user also needs group:NAME.");
         }
     }

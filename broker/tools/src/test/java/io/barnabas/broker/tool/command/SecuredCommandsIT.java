@@ -384,6 +384,14 @@ class SecuredCommandsIT {
                 as("admin", "", "acl check shop alter cluster --json").out());
         assertTrue(done("admin", "acl check admin alter cluster").contains("super.users"));
 
+        assertEquals(
+                2, done("admin", "acl check shop consumer topic:shop-a").lines().count());
+        var producer = as("admin", "", "acl check shop producer topic:shop-b");
+        assertEquals(2, producer.code());
+        assertTrue(producer.out().matches("(?s).*may not write.* may describe.*"), producer::out);
+        var doubtful = as("admin", "", "acl deny shpo read topic:shop-.*").err();
+        assertTrue(doubtful.contains("no SCRAM user shpo") && doubtful.contains("'topic:shop-*'"), doubtful);
+
         fails("", "acl remove shop write topic:shop-b", "--deny removes one that denies");
         assertEquals(
                 2,

@@ -1,0 +1,88 @@
+package io.barnabas.broker.tool.command;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+import io.barnabas.broker.client.access.Acl;
+import io.barnabas.broker.client.access.AclWords;
+import io.barnabas.broker.client.access.PatternType;
+import io.barnabas.broker.client.access.ResourcePattern;
+import io.barnabas.broker.client.access.ResourceType;
+import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.Spelling;
+import io.barnabas.protocol.ApiException;
+
+/**
+ * Finds ACLs that are valid, but probably cover nothing of what was meant. They are no errors, because a topic or a user
+ * may come later.
+ */
+final class AclWarnings {
+    private static final Pattern REGEX_SYNTAX = Pattern.compile("[*?|\\[\\]()^\\\\]|\\.\\+|\\$$");
+
+    private AclWarnings() {}
+
+    /** The cluster is asked only if an ACL is in doubt. A user who may not ask gets fewer warnings. */
+    static List<String> of(Collection<Acl> acls, Supplier<Set<String>> topics, Supplier<Set<String>> scramUsers) {
+        var warnings = new ArrayList<String>();
+        acls.stream().map(Acl::principal).distinct().forEach(principal -> ofPrincipal(principal, scramUsers)
+                .ifPresent(warnings::add));
+        acls.stream().map(Acl::resource).distinct().forEach(resource -> ofResource(resource, topics)
+                .ifPresent(warnings::add));
+        return warnings.stream().map(Escapes::name).toList();
+    }
+
+    private static Optional<String> ofPrincipal(String principal, Supplier<Set<String>> scramUsers) {
+        if (!principal.startsWith(AclWords.USER_TYPE)) {
+            return Optional.empty();
+        }
+        var name = principal.substring(AclWords.USER_TYPE.length());
+        if (name.equals(Acl.WILDCARD) || name.equals("ANONYMOUS")) {
+            return Optional.empty();
+        }
+        if (name.contains(Acl.WILDCARD)) {
+            return Optional.of("Users have no patterns, apart from '*' for everybody. The ACL applies only to a user"
+                    + " with the name " + name + ".");
+        }
+        var users = orNone(scramUsers);
+        return users.isEmpty() || users.contains(name)
+                ? Optional.empty()
+                : Optional.of("There is no SCRAM user " + name + "." + Spelling.suggestion(name, users)
+                        + " The ACL applies once somebody authenticates with this name.");
+    }
+
+    private static Optional<String> ofResource(ResourcePattern resource, Supplier<Set<String>> topics) {
+        var name = resource.name();
+        boolean isPrefix = resource.patternType() == PatternType.PREFIXED;
+        var notRegex = "ACLs take no regular expressions: " + AclWords.word(resource) + " covers only ";
+        if (!name.equals(Acl.WILDCARD) && REGEX_SYNTAX.matcher(name).find()) {
+            return Optional.of(notRegex + (isPrefix ? "names that begin with \"" : "the name \"") + name + "\".");
+        }
+        if (!isPrefix || !name.endsWith(".")) {
+            return Optional.empty();
+        }
+        var shorter = name.substring(0, name.length() - 1);
+        boolean isTopic = resource.type() == ResourceType.TOPIC;
+        // Nobody can list the names of future groups, but "com.example." is a usual prefix and "billing-." is not.
+        boolean isPlausible = isTopic
+                ? orNone(topics).stream().anyMatch(topic -> topic.startsWith(name))
+                : !shorter.isEmpty() && Character.isLetterOrDigit(shorter.charAt(shorter.length() - 1));
+        return isPlausible
+                ? Optional.empty()
+                : Optional.of(notRegex + "names that begin with \"" + name + "\", with the dot"
+                        + (isTopic ? ", and no topic does. " : ". ") + "Did you mean '"
+                        + AclWords.word(resource.type()) + ":" + shorter + "*'?");
+    }
+
+    private static Set<String> orNone(Supplier<Set<String>> names) {
+        try {
+            return names.get();
+        } catch (ApiException e) {
+            return Set.of();
+        }
+    }
+}
