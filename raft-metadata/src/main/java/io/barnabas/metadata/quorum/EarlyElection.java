@@ -84,7 +84,7 @@ final class EarlyElection {
     }
 
     /** Sends this node the request that a leader sends to its successor. JRaft ignores it if the term is over. */
-    private void stand(long term, RaftMessageServer server) {
+    void stand(long term, RaftMessageServer server) {
         var self = NodeNames.of(nodeId).toString();
         var request = TimeoutNowRequest.newBuilder()
                 .setGroupId(group)
@@ -93,6 +93,11 @@ final class EarlyElection {
                 .setTerm(term)
                 .build();
         server.receive(nodeId, RaftMessages.encode(request), answer -> {});
+    }
+
+    /** Whether this node has not heard from a leader within the election timeout. */
+    boolean knowsNoLeader() {
+        return state.get().leaderId() == NodeNames.NOBODY;
     }
 
     /**

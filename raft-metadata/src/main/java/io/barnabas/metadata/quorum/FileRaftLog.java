@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
@@ -110,6 +111,36 @@ final class FileRaftLog implements LogStorage {
      */
     List<Integer> voters() {
         return NodeNames.idsOf(configurations.getLastConfiguration().getConf().getPeers());
+    }
+
+    /** The newest configurations on the disk, the newest first. That of the snapshot has the snapshot's last id. */
+    synchronized List<ConfigurationEntry> lastConfigurations(int count) {
+        var found = new ArrayList<ConfigurationEntry>();
+        var snapshot = configurations.getSnapshot();
+        long first = Math.max(firstIndex, snapshot.getId().getIndex() + 1);
+        for (var segment : segments.descendingMap().values()) {
+            long lowest = Math.max(first, segment.firstIndex());
+            for (long index = segment.lastIndex(); index >= lowest && found.size() < count; index--) {
+                if (segment.isConfiguration(index)) {
+                    var entry = getEntry(index);
+                    if (entry == null) {
+                        return List.of();
+                    }
+                    found.add(configuration(entry));
+                }
+            }
+        }
+        if (found.size() < count && !snapshot.isEmpty()) {
+            found.add(snapshot);
+        }
+        return found;
+    }
+
+    /** The last entry on the disk, which may be that of the snapshot. */
+    synchronized LogId lastEntry() {
+        long index =
+                Math.max(getLastLogIndex(), configurations.getSnapshot().getId().getIndex());
+        return new LogId(index, termOf(index));
     }
 
     /** Whether a directory contains any log file. */

@@ -62,6 +62,8 @@ final class JRaftOptions {
         options.setInitialConf(voters);
         options.setElectionTimeoutMs(config.electionTimeoutMs());
         options.setSnapshotIntervalSecs(0);
+        // By default, a node becomes a voter while it lacks up to 1,000 entries. VoterAdmission relies on none.
+        options.setCatchupMargin(0);
         options.setDisableCli(true);
         options.setEnableMetrics(false);
         options.setSharedTimerPool(true);

@@ -73,6 +73,8 @@ public final class JRaftQuorum implements Quorum {
     private final FileRaftStorage storage;
     private final CommittedFile committed;
     private final NewVoter self;
+    private final LoggedVoters logged;
+    private final VoterAdmission admission = new VoterAdmission(() -> this.node.getLastCommittedIndex());
     private final RaftMessageClient client;
     private final EarlyElection early;
     private final Semaphore room = new Semaphore(MAX_IN_FLIGHT);
@@ -99,7 +101,8 @@ public final class JRaftQuorum implements Quorum {
         this.storage = new FileRaftStorage(logDirectory, config.directory(), space);
         this.committed = new CommittedFile(config.directory(), space);
         this.self = new NewVoter(config.directory(), storage.log());
-        this.client = new RaftMessageClient(transport, self, this::notifyLateFollower);
+        this.logged = new LoggedVoters(config.nodeId(), storage.log());
+        this.client = new RaftMessageClient(transport, self, logged, admission, this::notifyLateFollower);
         this.early = new EarlyElection(config.nodeId(), group(), storage.log(), client, this::describe);
     }
 
@@ -164,7 +167,8 @@ public final class JRaftQuorum implements Quorum {
                     new SnapshotSchedule(
                             config.snapshotAfterBytes(), config.snapshotIntervalMs(), this::snapshotIfThereIsSpace),
                     this::saveCommittedIndex,
-                    this::saveCommittedIndexSoon);
+                    this::saveCommittedIndexSoon,
+                    this::standAgainIfFirstVoter);
             self.knows(listener::knownIndex);
             boolean isNew = !isKeptIn(config.directory());
             if (!(isNew && config.isAlone())) {
@@ -173,6 +177,7 @@ public final class JRaftQuorum implements Quorum {
             }
             server = new RaftMessageServer(
                     self,
+                    logged,
                     early,
                     storage.vote()::term,
                     new CommittedEntries(
@@ -186,17 +191,20 @@ public final class JRaftQuorum implements Quorum {
             var firstVoters = storage.log().voters().isEmpty()
                     ? List.copyOf(config.voters().keySet())
                     : storage.log().voters();
-            fold.beginWith(firstVoters);
+            // JRaft reports when a change is committed, but not when another leader replaces it.
+            var beforeChange = logged.beforeChange();
+            fold.beginWith(beforeChange.isEmpty() ? firstVoters : beforeChange);
+            boolean isAlone = beforeChange.isEmpty() && firstVoters.equals(List.of(config.nodeId()));
             if (areVotersFixed) {
                 compareVoters();
             }
-            if (!firstVoters.equals(List.of(config.nodeId()))) {
+            if (!isAlone) {
                 restoreCommittedEntries();
             }
             if (transport != null) {
                 transport.listen(this::receive);
             }
-            if (firstVoters.equals(List.of(config.nodeId()))) {
+            if (isAlone) {
                 awaitLeadership();
             }
         } catch (IOException | RuntimeException e) {
@@ -207,17 +215,33 @@ public final class JRaftQuorum implements Quorum {
 
     /**
      * Refuses the messages of other voters if this node is the only one. The second voter fetches a snapshot before it
-     * becomes one, so this is allowed. After a restart, this node may not know yet that voters were added, but then it
-     * does not lead.
+     * becomes one, so this is allowed. It may also stand for election while it is added or removed. After a restart,
+     * this node may not know yet that voters were added, but then it does not lead.
      */
     private void receive(int fromNodeId, byte[] request, Consumer<byte[]> reply) {
         boolean isAlone = fold.voters().equals(List.of(config.nodeId())) && node.isLeader();
-        if (fromNodeId != config.nodeId() && isAlone && !RaftMessages.asksForSnapshot(request)) {
+        if (fromNodeId != config.nodeId()
+                && isAlone
+                && !RaftMessages.asksForSnapshot(request)
+                && !logged.hasNamedLately(fromNodeId)) {
             throw new ForeignQuorumException("this node has a metadata log of its own, because it was formatted as the"
                     + " first controller of a new cluster. If it should join the cluster of node " + fromNodeId
                     + ", stop it, empty its log directories, and format them with --no-initial-controllers.");
         }
         server.receive(fromNodeId, request, reply);
+    }
+
+    /**
+     * If the only voter steps down while it adds a second one, JRaft 1.4.1 gives it a lease that never ends, so it would
+     * never stand for election again. One election ends the lease.
+     */
+    private void standAgainIfFirstVoter() {
+        var alone = List.of(config.nodeId());
+        if (!closed
+                && transport != null
+                && (fold.voters().equals(alone) || logged.beforeChange().equals(alone))) {
+            early.stand(storage.vote().term(), server);
+        }
     }
 
     private String group() {
@@ -502,6 +526,18 @@ public final class JRaftQuorum implements Quorum {
     }
 
     @Override
+    public VoterRoll roll() {
+        var state = describe();
+        var voters = state.voters().isEmpty() || logged.all().isEmpty() ? state.voters() : logged.all();
+        // A follower sends no requests, so what it knows of the others is old.
+        boolean asksOthers = state.leaderId() == NodeNames.NOBODY || state.leaderId() == config.nodeId();
+        IntPredicate refuses = voter -> voter == config.nodeId()
+                ? self.isRefusing()
+                : asksOthers && !self.isCatchingUp() && client.isCatchingUp(voter);
+        return new VoterRoll(voters, voters.stream().filter(refuses::test).toList(), state.lastIndex());
+    }
+
+    @Override
     public void watch(IntPredicate isSilent) {
         early.watch(isSilent);
     }
@@ -519,7 +555,13 @@ public final class JRaftQuorum implements Quorum {
             return Quorum.super.addVoter(nodeId);
         }
         var change = new CompletableFuture<Void>();
-        node.addPeer(NodeNames.of(nodeId), status -> completeChange(change, status));
+        admission.begin(nodeId, change);
+        try {
+            node.addPeer(NodeNames.of(nodeId), status -> completeChange(change, status));
+        } catch (RuntimeException e) {
+            change.completeExceptionally(e);
+            throw e;
+        }
         return change;
     }
 

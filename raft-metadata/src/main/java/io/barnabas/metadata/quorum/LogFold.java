@@ -37,6 +37,7 @@ final class LogFold implements StateMachine {
 
     private final Runnable onNewVoters;
     private final Runnable onBatches;
+    private final Runnable onStepDown;
     /** The last entry that the listener has, from a batch or a snapshot. Guarded by {@link #calls}. */
     private long passedIndex;
 
@@ -49,8 +50,15 @@ final class LogFold implements StateMachine {
     /**
      * @param onNewVoters called on the apply thread after a change of the voters was committed
      * @param onBatches called on the apply thread after batches were committed
+     * @param onStepDown called on the apply thread when this node no longer leads
      */
-    LogFold(QuorumListener listener, SnapshotSchedule schedule, Runnable onNewVoters, Runnable onBatches) {
+    LogFold(
+            QuorumListener listener,
+            SnapshotSchedule schedule,
+            Runnable onNewVoters,
+            Runnable onBatches,
+            Runnable onStepDown) {
+        this.onStepDown = onStepDown;
         this.onBatches = onBatches;
         this.listener = listener;
         this.schedule = schedule;
@@ -195,6 +203,7 @@ final class LogFold implements StateMachine {
     @Override
     public void onLeaderStop(Status status) {
         callListener(listener::onLeaderStop);
+        onStepDown.run();
     }
 
     @Override

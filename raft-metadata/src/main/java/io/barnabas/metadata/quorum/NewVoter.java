@@ -27,8 +27,6 @@ final class NewVoter {
     private volatile boolean isCatchingUp;
     private volatile boolean reported;
     private volatile boolean reportedOwnLog;
-    /** Whether an operator has deleted the file. */
-    private volatile boolean isReleased;
 
     private volatile LongSupplier knownIndex = () -> 0;
 
@@ -68,17 +66,14 @@ final class NewVoter {
         return candidate.getLastLogIndex() < knownIndex.getAsLong();
     }
 
-    /**
-     * Whether to grant a pre-vote without asking JRaft. It ignores the pre-votes of nodes that it does not know as
-     * voters, and a node that was formatted to join a quorum knows none.
-     */
-    boolean favours(RequestVoteRequest request) {
-        return isReleased && request.getPreVote() && request.getLastLogIndex() > 0 && log.getLastLogIndex() == 0;
-    }
-
     /** Whether this node has not caught up with a leader yet. */
     boolean isCatchingUp() {
         return isCatchingUp;
+    }
+
+    /** Whether this node has refused a vote, and still would. In a new cluster, nodes catch up but refuse nobody. */
+    boolean isRefusing() {
+        return isCatchingUp && reported;
     }
 
     /**
@@ -90,7 +85,6 @@ final class NewVoter {
     boolean refuses(RequestVoteRequest request, boolean isOfNewVoter) {
         if (isCatchingUp && !isOfNewVoter && Files.notExists(file)) {
             LOG.warn("{} was deleted, so this node votes again. Metadata that only lost nodes had is gone", file);
-            isReleased = true;
             isCatchingUp = false;
         }
         if (isCatchingUp == isOfNewVoter) {
@@ -125,15 +119,18 @@ final class NewVoter {
     /**
      * Allows this node to vote. It has all entries that were committed before the current term, as every leader has.
      */
-    void caughtUp() {
-        isCatchingUp = false;
+    synchronized void caughtUp() {
         try {
-            Files.deleteIfExists(file);
+            if (Files.deleteIfExists(file)) {
+                DurableFiles.force(file.getParent());
+            }
         } catch (IOException e) {
             LOG.warn(
                     "Cannot delete {}. After the next start, this node must catch up again before it can vote",
                     file,
                     e);
         }
+        // Last, because a leader makes this node a voter as soon as an answer shows it.
+        isCatchingUp = false;
     }
 }

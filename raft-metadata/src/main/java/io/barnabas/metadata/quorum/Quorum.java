@@ -1,6 +1,7 @@
 package io.barnabas.metadata.quorum;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntPredicate;
@@ -27,6 +28,12 @@ public interface Quorum extends AutoCloseable {
     /** The state of the quorum as this node knows it. Sends no requests. */
     QuorumState describe();
 
+    /** Whose votes an election needs. Sends no requests, but may read from the disk. */
+    default VoterRoll roll() {
+        var state = describe();
+        return new VoterRoll(state.voters(), List.of(), state.lastIndex());
+    }
+
     /**
      * Starts an election at once if the leader is a node whose process has ended, or if there is no leader. Otherwise
      * this node would wait for the election timeout. Does nothing unless a majority of the voters has lost the leader
@@ -42,7 +49,7 @@ public interface Quorum extends AutoCloseable {
     default void watch(IntPredicate isSilent) {}
 
     /**
-     * Gives a node a vote, if this node leads. The node must be running, and receives the log first. The stage
+     * Gives a node a vote, if this node leads. The node must be running, and counts only when it has the log. The stage
      * completes when the change is committed, on any thread. After a failure it is unknown whether the node has a vote,
      * except after {@link VoterChangeException}. Only one change at a time is possible.
      */

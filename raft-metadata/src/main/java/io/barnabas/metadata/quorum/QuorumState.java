@@ -33,7 +33,7 @@ public record QuorumState(
      *
      * @param index the last entry known to be in its log
      * @param heardMs when it last answered, in ms since 1970
-     * @param caughtUpMs when it last had all entries of the leader; -1 if it never had
+     * @param caughtUpMs when it last had all entries of the leader; -1 if it never had, or has lost them
      */
     public record Follower(long index, long heardMs, long caughtUpMs) {}
 }

@@ -1,7 +1,9 @@
 package io.barnabas.metadata.quorum;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +26,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 
@@ -36,14 +39,26 @@ final class RaftMessageClient implements RpcClient {
     /** What each follower has confirmed. Followers may have removed entries that they confirmed in an earlier term. */
     private final Map<Integer, QuorumState.Follower> followers = new ConcurrentHashMap<>();
 
+    /** The nodes whose last answer said that they are catching up. */
+    private final Set<Integer> catchingUp = ConcurrentHashMap.newKeySet();
+
     private final NewVoter self;
+    private final LoggedVoters voters;
+    private final VoterAdmission admission;
     private final LongConsumer onLateConfirmation;
 
     /**
      * @param onLateConfirmation called with the last entry that a follower has confirmed, if the follower was not told
      *     yet whether it is committed
      */
-    RaftMessageClient(RaftTransport transport, NewVoter self, LongConsumer onLateConfirmation) {
+    RaftMessageClient(
+            RaftTransport transport,
+            NewVoter self,
+            LoggedVoters voters,
+            VoterAdmission admission,
+            LongConsumer onLateConfirmation) {
+        this.voters = voters;
+        this.admission = admission;
         this.transport = transport;
         this.self = self;
         this.onLateConfirmation = onLateConfirmation;
@@ -51,7 +66,16 @@ final class RaftMessageClient implements RpcClient {
 
     /** The followers that have answered this node, by node id. */
     Map<Integer, QuorumState.Follower> followers() {
-        return Map.copyOf(followers);
+        var known = new HashMap<>(followers);
+        // What such a node has confirmed may have been on a disk that it has lost.
+        catchingUp.forEach(nodeId -> known.computeIfPresent(
+                nodeId, (id, follower) -> new QuorumState.Follower(follower.index(), follower.heardMs(), -1)));
+        return known;
+    }
+
+    /** Whether the last answer of a node said that it is catching up. Nodes of earlier releases do not say so. */
+    boolean isCatchingUp(int nodeId) {
+        return catchingUp.contains(nodeId);
     }
 
     @Override
@@ -117,12 +141,49 @@ final class RaftMessageClient implements RpcClient {
         if (request instanceof RequestVoteRequest vote && self.holdsBack(vote)) {
             return CompletableFuture.failedFuture(new IOException("the log of this node lacks committed entries"));
         }
+        int nodeId = NodeNames.idOf(endpoint);
+        if (request instanceof RequestVoteRequest vote && !self.isCatchingUp() && voters.isPairedWith(nodeId)) {
+            return askPartner(nodeId, vote, timeoutMs);
+        }
+        boolean isUrgent = RaftMessages.isUrgent(request);
+        var answer = exchange(nodeId, request, self.isCatchingUp(), isUrgent, timeoutMs);
+        if (isUrgent || !admission.awaits(nodeId)) {
+            return answer;
+        }
+        return answer.thenCompose(reply ->
+                admission.check(nodeId, request, reply, next -> exchange(nodeId, next, false, false, timeoutMs)));
+    }
+
+    /**
+     * Asks the only other voter for its vote, which is safe even if that node is catching up. In every release, such a
+     * node votes only for requests with its own mark, and other nodes may refuse those.
+     */
+    private CompletionStage<byte[]> askPartner(int nodeId, RequestVoteRequest request, long timeoutMs) {
+        return exchange(nodeId, request, true, true, timeoutMs).thenCompose(reply -> {
+            if (!(RaftMessages.decode(reply) instanceof RequestVoteResponse vote) || vote.getGranted()) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            if (request.getPreVote() && RaftMessages.isOfNewVoter(reply)) {
+                // A node with an empty log ignores all pre-votes. They only protect a leader, and it is none.
+                return CompletableFuture.completedFuture(
+                        RaftMessages.encode(vote.toBuilder().setGranted(true).build()));
+            }
+            return exchange(nodeId, request, false, true, timeoutMs);
+        });
+    }
+
+    private CompletionStage<byte[]> exchange(
+            int nodeId, Object request, boolean isMarked, boolean isUrgent, long timeoutMs) {
         var frame = RaftMessages.encode(request);
-        return transport.send(
-                NodeNames.idOf(endpoint),
-                self.isCatchingUp() ? RaftMessages.ofNewVoter(frame) : frame,
-                RaftMessages.isUrgent(request),
-                timeoutMs);
+        return transport
+                .send(nodeId, isMarked ? RaftMessages.ofNewVoter(frame) : frame, isUrgent, timeoutMs)
+                .whenComplete((reply, failure) -> {
+                    if (failure == null && RaftMessages.isOfNewVoter(reply)) {
+                        catchingUp.add(nodeId);
+                    } else {
+                        catchingUp.remove(nodeId);
+                    }
+                });
     }
 
     private void complete(

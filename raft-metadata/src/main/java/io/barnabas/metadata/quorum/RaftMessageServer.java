@@ -43,13 +43,16 @@ final class RaftMessageServer {
     private final Map<String, RpcProcessor<Message>> processors = new HashMap<>();
     private final Map<Integer, Link> links = new ConcurrentHashMap<>();
     private final NewVoter self;
+    private final LoggedVoters voters;
     private final EarlyElection early;
     private final LongSupplier term;
     private final CommittedEntries committed;
     private volatile boolean closed;
 
     /** @param term this node's current term */
-    RaftMessageServer(NewVoter self, EarlyElection early, LongSupplier term, CommittedEntries committed) {
+    RaftMessageServer(
+            NewVoter self, LoggedVoters voters, EarlyElection early, LongSupplier term, CommittedEntries committed) {
+        this.voters = voters;
         this.early = early;
         this.committed = committed;
         this.self = self;
@@ -86,19 +89,11 @@ final class RaftMessageServer {
         if (processor == null) {
             throw new IllegalArgumentException(message.getClass().getSimpleName() + " is not a request between nodes");
         }
-        if (message instanceof RequestVoteRequest vote && self.refuses(vote, RaftMessages.isOfNewVoter(request))) {
-            reply.accept(RaftMessages.encode(vote(false)));
-            return;
-        }
-        if (message instanceof RequestVoteRequest vote && self.favours(vote)) {
-            reply.accept(RaftMessages.encode(vote(true)));
-            return;
-        }
         if (message instanceof AppendEntriesRequest append) {
             committed.protectFrom(append);
         }
         var link = links.computeIfAbsent(fromNodeId, Link::new);
-        var call = new Call(link, reply);
+        var call = new Call(link, RaftMessages.isOfNewVoter(request), answer -> reply.accept(marked(message, answer)));
         try {
             executorOf(processor, link).execute(() -> handle(processor, call, message));
         } catch (RejectedExecutionException e) {
@@ -106,6 +101,35 @@ final class RaftMessageServer {
             // AppendEntries are numbered, and a missing one would block all later ones. Closing the link prevents that.
             link.close();
         }
+    }
+
+    /** Each answer tells whether this node is catching up, which the entries of the request may just have ended. */
+    private byte[] marked(Message request, byte[] answer) {
+        if (request instanceof AppendEntriesRequest append) {
+            self.heard(append);
+        }
+        return self.isCatchingUp() ? RaftMessages.ofNewVoter(answer) : answer;
+    }
+
+    private void handleVote(RpcProcessor<Message> processor, Call call, RequestVoteRequest request) {
+        int candidate = call.link().nodeId;
+        boolean votes = !self.isCatchingUp();
+        // A candidate must have all entries of this node, and in a pair these include all committed ones.
+        boolean isOfNewVoter = call.isOfNewVoter() && !(votes && voters.isPairedWith(candidate));
+        if (self.refuses(request, isOfNewVoter)) {
+            call.sendResponse(vote(false));
+        } else if (early.grants(candidate, request) || grantsUnknown(candidate, request)) {
+            call.sendResponse(vote(true));
+        } else {
+            processor.handleRequest(call, voters.withoutEntriesOfRemoval(request));
+        }
+    }
+
+    private boolean grantsUnknown(int candidate, RequestVoteRequest request) {
+        return request.getPreVote()
+                && !self.isCatchingUp()
+                && early.knowsNoLeader()
+                && voters.isUnknownAndAhead(candidate, request);
     }
 
     private RequestVoteResponse vote(boolean isGranted) {
@@ -124,8 +148,8 @@ final class RaftMessageServer {
             if (message instanceof AppendEntriesRequest append) {
                 self.heard(append);
             }
-            if (message instanceof RequestVoteRequest request && early.grants(call.link().nodeId, request)) {
-                call.sendResponse(vote(true));
+            if (message instanceof RequestVoteRequest request) {
+                handleVote(processor, call, request);
             } else {
                 processor.handleRequest(call, message);
             }
@@ -154,7 +178,7 @@ final class RaftMessageServer {
         work.shutdownNow();
     }
 
-    private record Call(Link link, Consumer<byte[]> reply) implements RpcContext {
+    private record Call(Link link, boolean isOfNewVoter, Consumer<byte[]> reply) implements RpcContext {
         @Override
         public void sendResponse(Object response) {
             reply.accept(RaftMessages.encode(response));

@@ -10,7 +10,8 @@ import com.google.protobuf.Parser;
 
 /**
  * Encodes and decodes the messages between nodes: one byte for the type, which must be one of JRaft's core messages,
- * then the message itself. Nothing else is accepted. Bit 6 of the type says that the sender is catching up.
+ * then the message itself. Nothing else is accepted. Bit 6 of the type says that the sender is catching up. In
+ * a request for a vote, one of two voters sets it too, to get the vote of the other one if that is catching up.
  */
 final class RaftMessages {
     /** The number of a type is its position in this list, so new types must be added at the end. */
@@ -42,7 +43,7 @@ final class RaftMessages {
     }
 
     static boolean isOfNewVoter(byte[] frame) {
-        return (frame[0] & OF_NEW_VOTER) != 0;
+        return frame.length > 0 && (frame[0] & OF_NEW_VOTER) != 0;
     }
 
     static byte[] encode(Object message) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -15,12 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/**
- * Three nodes in this JVM, and the client that proposes batches to them. Remembers which proposals were acknowledged.
- */
+/** Nodes in this JVM, and the client that proposes batches to them. Remembers which proposals were acknowledged. */
 final class FaultyCluster implements AutoCloseable {
     static final List<Integer> NODES = List.of(1, 2, 3);
     private static final Map<Integer, String> VOTERS = Map.of(1, "one:1", 2, "two:1", 3, "three:1");
@@ -31,6 +31,7 @@ final class FaultyCluster implements AutoCloseable {
 
     private final Path home;
     private final int electionTimeoutMs;
+    private final boolean mayChange;
     private final LoopbackTransport.Network network;
     private final Witness witness = new Witness();
     private final Map<Integer, JRaftQuorum> quorums = new TreeMap<>();
@@ -43,12 +44,22 @@ final class FaultyCluster implements AutoCloseable {
     }
 
     FaultyCluster(Path home, long seed, int electionTimeoutMs) throws IOException {
+        this(home, seed, electionTimeoutMs, false);
+    }
+
+    private FaultyCluster(Path home, long seed, int electionTimeoutMs, boolean mayChange) throws IOException {
         this.home = home;
+        this.mayChange = mayChange;
         this.electionTimeoutMs = electionTimeoutMs;
         network = new LoopbackTransport.Network(seed);
-        for (int node : NODES) {
+        for (int node : mayChange ? List.of(1) : NODES) {
             start(node);
         }
+    }
+
+    /** A cluster whose voters may change. Node 1 is the first one. Several can run at the same time. */
+    static FaultyCluster ofOneVoter(Path home, long seed) throws IOException {
+        return new FaultyCluster(home, seed, ELECTION_TIMEOUT_MS, true);
     }
 
     LoopbackTransport.Network network() {
@@ -69,9 +80,9 @@ final class FaultyCluster implements AutoCloseable {
 
     void start(int node) throws IOException {
         var config = new QuorumConfig(
-                "faulty",
+                "faulty-" + home.getFileName(),
                 node,
-                VOTERS,
+                !mayChange ? VOTERS : node == 1 ? Map.of(1, "one:1") : Map.of(),
                 directory(node),
                 electionTimeoutMs,
                 electionTimeoutMs,
@@ -79,7 +90,8 @@ final class FaultyCluster implements AutoCloseable {
                 SNAPSHOT_AFTER_BYTES,
                 0);
         var log = new RecordedLog(node, witness);
-        var quorum = JRaftQuorum.over(network.transportOf(node), config);
+        var transport = network.transportOf(node);
+        var quorum = mayChange ? JRaftQuorum.changing(transport, config) : JRaftQuorum.over(transport, config);
         quorum.start(log);
         logs.put(node, log);
         quorums.put(node, quorum);
@@ -112,6 +124,11 @@ final class FaultyCluster implements AutoCloseable {
         }
     }
 
+    /** The file that keeps a node from voting. */
+    Path mark(int node) {
+        return directory(node).resolve(NewVoter.NAME);
+    }
+
     private Path directory(int node) {
         return home.resolve("n" + node);
     }
@@ -130,8 +147,9 @@ final class FaultyCluster implements AutoCloseable {
     }
 
     int awaitLeader() {
-        Await.until("there is a leader", () -> leader() > 0);
-        return leader();
+        var found = new AtomicInteger();
+        Await.until("there is a leader", () -> found.updateAndGet(last -> leader()) > 0);
+        return found.get();
     }
 
     /**
@@ -173,18 +191,27 @@ final class FaultyCluster implements AutoCloseable {
 
     /** After all faults have ended, checks that every node has all acknowledged batches once, and in the same order. */
     void check() {
-        Await.until("the quorum commits again", () -> {
-            try {
-                return propose(1) == 1;
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        check(logs.keySet());
+    }
+
+    /** Proposes a batch, and tells whether it was acknowledged. */
+    boolean commits() {
+        try {
+            return propose(1) == 1;
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Like {@link #check()}, for some of the nodes. */
+    void check(Collection<Integer> nodes) {
+        Await.until("the quorum commits again", this::commits);
         var last = acknowledged.get(acknowledged.size() - 1);
-        Await.until("all nodes have caught up", () -> logs.values().stream()
+        var checked = nodes.stream().map(logs::get).toList();
+        Await.until("all nodes have caught up", () -> checked.stream()
                 .allMatch(log -> log.values().contains(last)));
-        var reference = logs.get(1).values();
-        for (var log : logs.values()) {
+        var reference = checked.get(0).values();
+        for (var log : checked) {
             assertEquals(
                     reference.subList(0, reference.indexOf(last)), log.values().subList(0, reference.indexOf(last)));
         }

@@ -1,6 +1,9 @@
 package io.barnabas.metadata.quorum;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -20,12 +23,20 @@ import java.util.function.Consumer;
 final class LoopbackTransport implements RaftTransport {
     private record Way(int from, int to) {}
 
+    /** Sees each request that is not urgent, and its answer, before the network decides what becomes of it. */
+    interface Tap {
+        void sees(int from, int to, byte[] frame);
+    }
+
     /** The nodes of one network and the broken connections between them. */
     static final class Network implements AutoCloseable {
         private final Map<Integer, LoopbackTransport> nodes = new ConcurrentHashMap<>();
         private final Set<Way> cut = ConcurrentHashMap.newKeySet();
         private final Map<Way, ExecutorService> lanes = new ConcurrentHashMap<>();
         private final SplittableRandom random;
+        private final Set<Integer> paused = new HashSet<>();
+        private final List<Runnable> held = new ArrayList<>();
+        private volatile Tap tap = (from, to, frame) -> {};
         private int lossPercent;
         private int maxDelayMs;
 
@@ -42,6 +53,15 @@ final class LoopbackTransport implements RaftTransport {
                 cut.add(new Way(nodeId, other));
                 cut.add(new Way(other, nodeId));
             }
+        }
+
+        void tap(Tap newTap) {
+            tap = newTap;
+        }
+
+        /** Holds back the messages from and to a node until {@link #heal}. */
+        synchronized void pause(int nodeId) {
+            paused.add(nodeId);
         }
 
         void cutOneWay(int from, int to) {
@@ -73,6 +93,9 @@ final class LoopbackTransport implements RaftTransport {
             cut.clear();
             lossPercent = 0;
             maxDelayMs = 0;
+            paused.clear();
+            held.forEach(Runnable::run);
+            held.clear();
         }
 
         private synchronized boolean loses(Way way) {
@@ -83,7 +106,11 @@ final class LoopbackTransport implements RaftTransport {
             return maxDelayMs == 0 ? 0 : random.nextInt(maxDelayMs);
         }
 
-        private void carry(Way way, Runnable arrival) {
+        private synchronized void carry(Way way, Runnable arrival) {
+            if (paused.contains(way.from()) || paused.contains(way.to())) {
+                held.add(() -> carry(way, arrival));
+                return;
+            }
             if (loses(way)) {
                 return;
             }
@@ -125,6 +152,9 @@ final class LoopbackTransport implements RaftTransport {
     @Override
     public CompletionStage<byte[]> send(int to, byte[] request, boolean isUrgent, long timeoutMs) {
         var reply = new CompletableFuture<byte[]>();
+        if (!isUrgent && !dead) {
+            network.tap.sees(nodeId, to, request);
+        }
         var target = network.nodes.get(to);
         if (dead || target == null) {
             reply.completeExceptionally(new IOException("node " + to + " is not running"));
@@ -132,13 +162,20 @@ final class LoopbackTransport implements RaftTransport {
         }
         reply.orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
         Consumer<byte[]> answer = bytes -> {
+            if (!isUrgent && !target.dead) {
+                network.tap.sees(to, nodeId, bytes);
+            }
             if (!target.dead) {
                 network.carry(new Way(to, nodeId), () -> reply.complete(bytes));
             }
         };
         network.carry(new Way(nodeId, to), () -> {
             if (!target.dead) {
-                target.receiver.receive(nodeId, request, answer);
+                try {
+                    target.receiver.receive(nodeId, request, answer);
+                } catch (ForeignQuorumException refused) {
+                    reply.completeExceptionally(new IOException(refused));
+                }
             }
         });
         return reply;

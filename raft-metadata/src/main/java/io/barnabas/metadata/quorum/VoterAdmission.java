@@ -1,0 +1,103 @@
+package io.barnabas.metadata.quorum;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+
+/**
+ * Keeps the leader from counting a new voter that still refuses to vote ({@link NewVoter}). JRaft counts a node as soon
+ * as it has confirmed the leader's last entry. So JRaft gets such a confirmation only after the node has also answered
+ * a heartbeat that ends its refusal, which works with nodes of earlier releases too. Thread-safe.
+ */
+final class VoterAdmission {
+    /** Two requests may try to add the same node, and the end of one must not affect the other. */
+    private static final class Attempt {
+        private final int nodeId;
+
+        Attempt(int nodeId) {
+            this.nodeId = nodeId;
+        }
+    }
+
+    private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
+    private final LongSupplier committedIndex;
+
+    VoterAdmission(LongSupplier committedIndex) {
+        this.committedIndex = committedIndex;
+    }
+
+    /** Must be called before JRaft is asked to add a node. */
+    void begin(int nodeId, CompletionStage<Void> change) {
+        var attempt = new Attempt(nodeId);
+        attempts.add(attempt);
+        change.whenComplete((added, failure) -> attempts.remove(attempt));
+    }
+
+    /** Whether a node is being added, and it is not known yet that it votes. */
+    boolean awaits(int nodeId) {
+        return !attempts.isEmpty() && attempts.stream().anyMatch(attempt -> attempt.nodeId == nodeId);
+    }
+
+    /**
+     * Completes with the reply of such a node when JRaft may have it. After a failure, JRaft asks the node again.
+     *
+     * @param send sends another request to the node
+     */
+    CompletionStage<byte[]> check(
+            int nodeId, Object request, byte[] reply, Function<Object, CompletionStage<byte[]>> send) {
+        var heartbeat = heartbeatAfter(request, RaftMessages.decode(reply));
+        if (heartbeat == null) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        return send.apply(heartbeat).thenCompose(answer -> {
+            if (!isSuccess(RaftMessages.decode(answer)) || RaftMessages.isOfNewVoter(answer)) {
+                return CompletableFuture.failedFuture(new IOException("node " + nodeId + " does not vote yet"));
+            }
+            attempts.removeIf(attempt -> attempt.nodeId == nodeId);
+            return CompletableFuture.completedFuture(reply);
+        });
+    }
+
+    /** Returns null if the node still lacks committed entries, because JRaft then does not count it either. */
+    private AppendEntriesRequest heartbeatAfter(Object request, Object answer) {
+        if (request instanceof AppendEntriesRequest append
+                && isSuccess(answer)
+                && append.getPrevLogIndex() + append.getEntriesCount() >= append.getCommittedIndex()) {
+            return append.toBuilder()
+                    .clearEntries()
+                    .clearData()
+                    .setPrevLogIndex(append.getCommittedIndex())
+                    // A leader changes the voters only after it has committed an entry of its own term.
+                    .setPrevLogTerm(append.getTerm())
+                    .build();
+        }
+        if (request instanceof InstallSnapshotRequest install
+                && answer instanceof InstallSnapshotResponse installed
+                && installed.getSuccess()
+                && install.getMeta().getLastIncludedIndex() >= committedIndex.getAsLong()) {
+            return AppendEntriesRequest.newBuilder()
+                    .setGroupId(install.getGroupId())
+                    .setServerId(install.getServerId())
+                    .setPeerId(install.getPeerId())
+                    .setTerm(install.getTerm())
+                    .setPrevLogIndex(install.getMeta().getLastIncludedIndex())
+                    .setPrevLogTerm(install.getMeta().getLastIncludedTerm())
+                    .setCommittedIndex(install.getMeta().getLastIncludedIndex())
+                    .build();
+        }
+        return null;
+    }
+
+    private static boolean isSuccess(Object answer) {
+        return answer instanceof AppendEntriesResponse appended && appended.getSuccess();
+    }
+}
