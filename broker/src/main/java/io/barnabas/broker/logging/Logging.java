@@ -78,6 +78,17 @@ public final class Logging {
                 || message.contains("this node does not take part in the quorum")
                 // A vote arrived after the others had decided the election.
                 || message.contains("received invalid") && message.contains("VoteResponse")
+                // Elections repeat until a majority answers in time. The node logs that it waits for a controller.
+                || message.contains("Vote to ") && message.contains(" error: ")
+                || message.contains("steps down when election reaching vote timeout")
+                || message.contains("raise term") && message.contains("LastLogId")
+                || message.contains("raise term") && message.contains("get lastLogId")
+                || message.contains("ignore PreVoteRequest")
+                // One answer was late. If further ones are, JRaft logs every tenth.
+                || message.contains("consecutiveErrorTimes=1,") && message.contains("ETIMEDOUT")
+                // A follower lacks entries, or has already voted for the next leader.
+                || message.contains("try to send a probe request")
+                || message.contains("ignore stale AppendEntriesRequest")
                 // A follower asks a new leader for earlier entries.
                 || message.contains("reject term_unmatched AppendEntriesRequest")
                 // A new leader stopped before its first entry was committed. The next leader writes its own.

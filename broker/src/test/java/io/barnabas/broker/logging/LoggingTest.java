@@ -66,6 +66,14 @@ class LoggingTest {
                 "Node <m/n3:1> received invalid RequestVoteResponse from n2:1, state not in STATE_CANDIDATE but STATE_LEADER.",
                 "Node <m/n2:1> received invalid PreVoteResponse from n1:1, term 15, expect=14.",
                 "Node <m/n2:1> reject term_unmatched AppendEntriesRequest from n3:1, term=14, prevLogIndex=108.",
+                "Node <m/n1:1> PreVote to n2:1 error: Status[ETIMEDOUT<1010>: RPC exception:no answer within 4000 ms].",
+                "Candidate node <m/n1:1> term 2 steps down when election reaching vote timeout: fail to get quorum vote-granted.",
+                "Node <m/n1:1> raise term 3 when getLastLogId.",
+                "Node <m/n1:1> raise term 3 when get lastLogId.",
+                "Node <m/n2:1> ignore PreVoteRequest from n1:1 as it is not in conf <>.",
+                "Fail to issue RPC to n2:1, consecutiveErrorTimes=1, error=Status[ETIMEDOUT<1010>: RPC exception]",
+                "Heartbeat to peer n2:1 failure, try to send a probe request, groupId=m.",
+                "Node <m/n2:1> ignore stale AppendEntriesRequest from n1:1, term=1, currTerm=2.",
                 "Fail to run ConfigurationChangeDone, status: Status[EPERM<1008>: Leader stepped down].",
                 "Fail to issue RPC to n1:1, consecutiveErrorTimes=11, error=Status[EINTERNAL<1004>: RPC exception:"
                         + "java.io.IOException: RaftMessage to node 1 (127.0.0.1:9095) failed: the connection was refused]",
@@ -74,6 +82,11 @@ class LoggingTest {
                         + "java.util.concurrent.RejectedExecutionException: Task T@7 rejected from E@2[Terminated, pool size = 0]].",
                 "Replicator Replicator [state=Replicate, peerId=n2:1, type=Follower] stops sending entries.")) {
             assertTrue(Logging.isHarmless(new LogRecord(Level.WARNING, ordinary)), ordinary);
+        }
+        for (var lasting : List.of(
+                "Fail to issue RPC to n2:1, consecutiveErrorTimes=11, error=Status[ETIMEDOUT<1010>: RPC exception]",
+                "Node <m/n1:1> steps down when alive nodes don't satisfy quorum, term=1, deadNodes=n2:1.")) {
+            assertFalse(Logging.isHarmless(new LogRecord(Level.WARNING, lasting)), lasting);
         }
         var failure = new LogRecord(Level.SEVERE, "handleRequest failed");
         assertFalse(Logging.isHarmless(failure));

@@ -111,6 +111,8 @@ public final class ControllerAddresses implements IntFunction<HostPort> {
         return (learned.isEmpty() ? configured : learned)
                 .values().stream()
                         .filter(address -> address.port() != 0)
+                        // The initial voters are usually the bootstrap servers too.
+                        .distinct()
                         .toList()
                         .toString();
     }
