@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.barnabas.broker.balance.AutoBalance;
 import io.barnabas.broker.config.BrokerConfig;
@@ -53,7 +52,7 @@ import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.MutationCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.Controller;
-import io.barnabas.metadata.quorum.QuorumState;
+import io.barnabas.metadata.quorum.Quorum;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.runtime.Clock;
 
@@ -74,7 +73,7 @@ final class ControllerHandlers {
             Controller controller,
             AutoBalance balance,
             SettingsConfirmation settings,
-            Supplier<QuorumState> quorum,
+            Quorum quorum,
             Cluster cluster,
             QuorumMember self,
             Clock clock,
@@ -97,12 +96,13 @@ final class ControllerHandlers {
                 cluster,
                 settings.confirming(scoped::alterConfigs),
                 settings.confirming(scoped::incrementalAlterConfigs)));
-        handlers.add(new DescribeControllersHandler(cluster, self, quorum));
+        handlers.add(new DescribeControllersHandler(cluster, self, quorum::describe));
         var observers = new Observers(
                 settings.observing(call(controller::heartbeat)),
                 () -> controller.image().index(),
                 clock);
-        handlers.add(new DescribeQuorumHandler(new QuorumDescription(quorum, cluster, self, observers, clock)));
+        handlers.add(
+                new DescribeQuorumHandler(new QuorumDescription(quorum::describe, cluster, self, observers, clock)));
         handlers.add(new UpdateFeaturesHandler(settings.confirming(call(controller::updateFeatures))));
         handlers.add(new BrokerRegistrationHandler(call(controller::registerBroker)));
         handlers.add(new BrokerHeartbeatHandler(observers));
@@ -114,7 +114,7 @@ final class ControllerHandlers {
         handlers.addAll(SecurityHandlers.ofController(config, controller, settings, cluster, clock));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
-        handlers.add(new BalanceReportHandler(balance::describe));
+        handlers.add(new BalanceReportHandler(balance::describe, quorum::roll));
         handlers.add(new RestoreTopicHandler(call(controller::restoreTopic), config));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
         handlers.add(new AlterMirrorHandler((context, request) -> controller.alterMirror(

@@ -153,7 +153,7 @@ final class ControllerServer implements ControlPlane {
                 node.controller(),
                 balance,
                 settings,
-                node.quorum()::describe,
+                node.quorum(),
                 cluster,
                 self,
                 Clock.SYSTEM,

@@ -79,7 +79,7 @@ public final class InProcessController {
                 controller,
                 balance,
                 settings,
-                quorum::describe,
+                quorum,
                 cluster,
                 self,
                 clock,

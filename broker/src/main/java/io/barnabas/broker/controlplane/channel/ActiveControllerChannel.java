@@ -97,6 +97,11 @@ public final class ActiveControllerChannel implements ControllerChannel {
         return call.answer;
     }
 
+    @Override
+    public ControllerChannel own() {
+        return local;
+    }
+
     /**
      * Waits until a controller is active, and this node has all metadata that was committed until then. Only the active
      * controller knows how much is committed.

@@ -22,6 +22,11 @@ public interface ControllerChannel {
         return ask(RequestContext.ofThisNode(request), request);
     }
 
+    /** The channel to the controller of this node, active or not. Its requests fail if the node has none. */
+    default ControllerChannel own() {
+        return this;
+    }
+
     /**
      * A response of the controller.
      *

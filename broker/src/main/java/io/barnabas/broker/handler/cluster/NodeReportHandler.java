@@ -75,8 +75,8 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
 
     @Override
     public CompletionStage<NodeReportResponse> handle(RequestContext context, NodeReportRequest request) {
-        if (request.onlyBalance()) {
-            return balance(context, request);
+        if (request.onlyBalance() || request.onlyVoters()) {
+            return ofController(request.onlyVoters() ? controller.own() : controller, context, request);
         }
         var response = new NodeReportResponse()
                 .softwareVersion(version.get())
@@ -94,8 +94,12 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
         return CompletableFuture.completedFuture(response);
     }
 
-    /** Whoever may list the reassignments may know their reasons. A controller of an older release knows none. */
-    private CompletionStage<NodeReportResponse> balance(RequestContext context, NodeReportRequest request) {
+    /**
+     * Whoever may list the reassignments may know their reasons, and the voters. A controller of an older release knows
+     * no reasons.
+     */
+    private static CompletionStage<NodeReportResponse> ofController(
+            ControllerChannel controller, RequestContext context, NodeReportRequest request) {
         if (!context.allowsOnClusterQuietly(Operation.DESCRIBE)) {
             return CompletableFuture.completedFuture(new NodeReportResponse());
         }

@@ -11,19 +11,23 @@ import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.metadata.quorum.VoterRoll;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.NodeReportRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
 
 /**
- * API 1003 · NodeReport · v0 on a controller. Tells a broker what the automatic balance is doing, for the web page.
+ * API 1003 · NodeReport · v0 on a controller. Tells a broker what the automatic balance is doing, for the web page. Tells
+ * {@code cluster status} the voters, also while no controller is active.
  */
 public final class BalanceReportHandler implements Handler<NodeReportRequest> {
     private final Supplier<NodeReportResponse> balance;
+    private final Supplier<VoterRoll> voters;
 
-    public BalanceReportHandler(Supplier<NodeReportResponse> balance) {
+    public BalanceReportHandler(Supplier<NodeReportResponse> balance, Supplier<VoterRoll> voters) {
         this.balance = balance;
+        this.voters = voters;
     }
 
     @Override
@@ -38,7 +42,14 @@ public final class BalanceReportHandler implements Handler<NodeReportRequest> {
 
     @Override
     public CompletionStage<NodeReportResponse> handle(RequestContext context, NodeReportRequest request) {
-        return CompletableFuture.completedFuture(balance.get());
+        return CompletableFuture.completedFuture(request.onlyVoters() ? report(voters.get()) : balance.get());
+    }
+
+    private static NodeReportResponse report(VoterRoll roll) {
+        return new NodeReportResponse()
+                .voters(roll.voters())
+                .refusingVoters(roll.refusing())
+                .votersIndex(roll.lastIndex());
     }
 
     @Override

@@ -191,8 +191,8 @@ final class AddNode {
     }
 
     private void start(Membership membership) throws IOException, InterruptedException {
-        if (!new NodeProcesses(cluster, call.invocation()).ensureRunning(id, report::step)
-                || !membership.awaitBroker(id)) {
+        var processes = new NodeProcesses(cluster, call.invocation());
+        if (!processes.ensureRunning(id, report::step) || !membership.awaitBroker(id, () -> processes.isAlive(id))) {
             throw new Refusal("Node " + id + " has not joined the cluster. Its log is in " + cluster.logs(id)
                     + ". The same command tries again, and \"barnabas cluster remove " + id + "\" gives it up.");
         }

@@ -1,6 +1,7 @@
 package io.barnabas.broker.tool.cluster;
 
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,8 @@ import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.launch.Options;
 import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.broker.tool.terminal.Streams;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 
 /** The arguments of an {@link Action}, and the cluster that they name. It connects when a command first needs it. */
 final class ClusterCall implements AutoCloseable {
@@ -127,8 +130,25 @@ final class ClusterCall implements AutoCloseable {
         var nodes = new NodeProcesses(local.get(), invocation);
         nodes.needOneRunning();
         var addresses = local.get().addresses(target().file().protocol());
-        return new ClusterQuestions(addresses, security(), nodes::age, invocation.err()::println)
-                .ask(List.copyOf(addresses.values()));
+        try {
+            return new ClusterQuestions(addresses, security(), nodes::age, invocation.err()::println)
+                    .ask(List.copyOf(addresses.values()));
+        } catch (ApiException e) {
+            throw e.error() == ErrorCode.BROKER_NOT_AVAILABLE ? withElectorate(e, local.get(), nodes) : e;
+        }
+    }
+
+    /** A node serves no clients until a controller is active, but its own controller answers. */
+    private static ApiException withElectorate(ApiException silence, LocalCluster cluster, NodeProcesses nodes) {
+        var alive = cluster.nodes().stream().filter(nodes::isAlive).toList();
+        var sentences = new ArrayList<>(List.of(silence.getMessage()));
+        if (!alive.isEmpty()) {
+            sentences.add(
+                    "These nodes run, and may be starting or waiting for a controller: " + Report.ids(alive) + ".");
+        }
+        sentences.addAll(ClusterQuestions.electorate(new LocalVoters(cluster).openAddresses(), ClientSecurity.NONE)
+                .sentences(false));
+        return new ApiException(silence.error(), String.join("\n", sentences));
     }
 
     @Override

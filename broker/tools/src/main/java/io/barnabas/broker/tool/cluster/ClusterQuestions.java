@@ -38,8 +38,10 @@ import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
 import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.message.NodeReportRequest;
+import io.barnabas.protocol.message.NodeReportResponse;
 
-/** Finds out the state of a cluster with requests that any Kafka client may send. */
+/** Finds out the state of a cluster with requests that any Kafka client may send, and NodeReport if votes are in doubt. */
 final class ClusterQuestions {
     /** A node that takes longer does not work. */
     private static final int ANSWER_MS = 10_000;
@@ -135,15 +137,18 @@ final class ClusterQuestions {
     }
 
     private Client client(HostPort address, int answerMs) {
-        var client = new Client(
-                List.of(address), "barnabas", new Client.Limits(0, 0, answerMs, Integer.MAX_VALUE), security);
+        var client = client(address, answerMs, security);
         client.onLongWait(notices);
         return client;
     }
 
+    private static Client client(HostPort address, int answerMs, ClientSecurity security) {
+        return new Client(List.of(address), "barnabas", new Client.Limits(0, 0, answerMs, Integer.MAX_VALUE), security);
+    }
+
     private ClusterState ask(Client broker, HostPort address) {
-        // Without an active controller, only a cluster on this machine has known nodes.
-        List<Integer> voters = List.copyOf(addresses.keySet());
+        List<Integer> voters = List.of();
+        boolean areVotesInDoubt = false;
         needAllTopics(broker);
         var metadata = broker.metadata(null, false);
         var minInsync = minInsync(broker, metadata.topics());
@@ -182,6 +187,8 @@ final class ClusterQuestions {
                     .filter(voter ->
                             voter.replicaId() != state.leaderId() && voter.lastFetchTimestamp() < nowMs - SILENCE_MS)
                     .forEach(voter -> silent.add(voter.replicaId()));
+            areVotesInDoubt = state.currentVoters().stream()
+                    .anyMatch(voter -> voter.lastFetchTimestamp() >= 0 && voter.lastCaughtUpTimestamp() < 0);
         }
 
         var nodes = answers.stream().map(CompletableFuture::join).toList();
@@ -190,7 +197,34 @@ final class ClusterQuestions {
         if (controller >= 0 && lacksMajority(voters, nodes) && stepsDown(address)) {
             controller = -1;
         }
-        return new ClusterState(nodes, controller, voters, silent, partitions(metadata.topics(), minInsync, ends));
+        var electorate = Electorate.UNKNOWN;
+        if (controller < 0 || areVotesInDoubt) {
+            var answering = nodes.stream()
+                    .filter(node -> node.status() != ClusterState.Status.DOWN)
+                    .map(node -> addresses.get(node.id()));
+            electorate = electorate(answering.toList(), security);
+        }
+        return new ClusterState(
+                nodes,
+                controller,
+                voters.isEmpty() ? electorate.voters() : voters,
+                silent,
+                electorate.refusing(),
+                partitions(metadata.topics(), minInsync, ends));
+    }
+
+    /** Asks nodes, or their controllers, whose votes an election needs. Nodes that do not answer are left out. */
+    static Electorate electorate(List<HostPort> nodes, ClientSecurity security) {
+        var reports = nodes.stream()
+                .map(address -> meanwhile(() -> {
+                    try (var node = client(address, CONTROLLER_MS, security)) {
+                        return node.<NodeReportResponse>ask(new NodeReportRequest().onlyVoters(true));
+                    } catch (ApiException noAnswer) {
+                        return new NodeReportResponse();
+                    }
+                }))
+                .toList();
+        return Electorate.of(reports.stream().map(CompletableFuture::join).toList());
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.text.Table;
@@ -18,16 +19,27 @@ import io.barnabas.broker.text.Table;
  * @param controllerId the node whose controller is active; −1 if there is none
  * @param voters the ids of the nodes that elect the controller; empty if they are unknown
  * @param silentVoters those of them that do not answer the active controller
+ * @param refusingVoters those of them that do not vote until they have caught up
  */
 record ClusterState(
         List<Node> nodes,
         int controllerId,
         List<Integer> voters,
         List<Integer> silentVoters,
+        List<Integer> refusingVoters,
         List<Partition> partitions) {
     private static final int MOST_SHOWN = 5;
     private static final String WAIT =
             "Restart no other node now: wait until all nodes are up and all replicas are in sync.";
+
+    ClusterState(
+            List<Node> nodes,
+            int controllerId,
+            List<Integer> voters,
+            List<Integer> silentVoters,
+            List<Partition> partitions) {
+        this(nodes, controllerId, voters, silentVoters, List.of(), partitions);
+    }
 
     /**
      * A node.
@@ -105,6 +117,7 @@ record ClusterState(
     boolean isWhole() {
         return controllerId >= 0
                 && silentVoters.isEmpty()
+                && refusingVoters.isEmpty()
                 && nodes.stream().allMatch(Node::works)
                 && partitions.stream().allMatch(Partition::isWhole);
     }
@@ -122,7 +135,8 @@ record ClusterState(
                 .orElseThrow(() -> new IllegalArgumentException("There is no node " + id + ". The nodes are "
                         + inWords(nodes.stream().map(Node::id).toList(), "and") + "."));
         if (node.status() == Status.DOWN) {
-            return Optional.of("Node " + id + " does not answer. Start it.");
+            return Optional.of("Node " + id + " does not answer"
+                    + (node.age() == null ? ". Start it." : ", but its process runs."));
         }
         return problemBeside(id)
                 .map(problem -> "Do not restart node " + id + " now: " + problem + ".")
@@ -131,10 +145,13 @@ record ClusterState(
                                 + " Waiting does not change this: add replicas or nodes, or accept the interruption."));
     }
 
-    /** Whether this node is running, and a problem of another one is in the way of its restart. */
+    /** Whether this node's process runs, and its own start or a problem of another one is in the way of its restart. */
     boolean mustWaitForOthers(int id) {
-        return nodes.stream().anyMatch(node -> node.id() == id && node.status() != Status.DOWN)
-                && problemBeside(id).isPresent();
+        return nodes.stream()
+                .filter(node -> node.id() == id)
+                .anyMatch(node -> node.status() == Status.DOWN
+                        ? node.age() != null
+                        : problemBeside(id).isPresent());
     }
 
     /** Returns a problem that does not come from this node; empty if there is none. */
@@ -156,6 +173,10 @@ record ClusterState(
                 .filter(voter -> voter != id)
                 .findFirst()
                 .map(voter -> "controller " + voter + " does not answer the active controller")
+                .or(() -> refusingVoters.stream()
+                        .filter(voter -> voter != id)
+                        .findFirst()
+                        .map(voter -> "controller " + voter + " does not vote yet"))
                 .or(() -> partitions.stream()
                         .flatMap(partition -> partition.problemBeside(id).stream())
                         .findFirst());
@@ -211,6 +232,7 @@ record ClusterState(
             lines.add("No controller is active: more than half of the controllers "
                     + (voters.isEmpty() ? "" : voters + " ") + "must run.");
         }
+        lines.addAll(new Electorate(voters, refusingVoters).sentences(controllerId >= 0));
         silentVoters.stream()
                 .filter(voter -> nodes.stream().noneMatch(node -> node.id() == voter && node.status() == Status.DOWN))
                 .forEach(voter -> lines.add("Controller " + voter + " does not answer the active controller."));
@@ -227,6 +249,27 @@ record ClusterState(
         }
         lines.addAll(advice(where));
         return lines;
+    }
+
+    /** The facts of the report for programs. */
+    Map<String, Object> facts() {
+        var states = new ArrayList<Map<String, Object>>();
+        for (var node : nodes) {
+            states.add(new TreeMap<>(Map.of(
+                    "node",
+                    node.id(),
+                    "address",
+                    node.address(),
+                    "state",
+                    node.status().name().toLowerCase(Locale.ROOT))));
+        }
+        return Map.of(
+                "healthy", isWhole(),
+                "controller", controllerId,
+                "voters", voters,
+                "silentVoters", silentVoters,
+                "refusingVoters", refusingVoters,
+                "nodes", states);
     }
 
     private void addRow(Node node, Table table) {
@@ -282,6 +325,7 @@ record ClusterState(
             var lines = new ArrayList<String>();
             nodes.stream()
                     .filter(node -> node.status() == Status.DOWN
+                            && !voters.isEmpty()
                             && !voters.contains(node.id())
                             && partitions.stream()
                                     .noneMatch(partition -> partition.replicas().contains(node.id())))

@@ -1,11 +1,13 @@
 package io.barnabas.broker.tool.cluster;
 
-import java.io.PrintStream;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.tool.balance.LeftThrottle;
+import io.barnabas.protocol.ApiException;
 
 /**
  * {@code barnabas cluster status}: prints the state of a cluster, or whether one node can be restarted.
@@ -13,22 +15,24 @@ import io.barnabas.broker.tool.balance.LeftThrottle;
  * @param waits whether to ask again as long as the answer may get better
  * @param dataOption see {@link ClusterState#lines}
  */
-record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits, Optional<String> dataOption) {
+record ClusterStatus(Report report, Optional<Integer> node, boolean waits, Optional<String> dataOption) {
     /** The exit code if the cluster responds but something is wrong. */
     private static final int NOT_WHOLE = 2;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    /** How long commands wait for nodes that may be starting. */
+    static final Duration PATIENCE = Duration.ofMinutes(10);
+
     private static final int PAUSE_MS = 500;
 
     static int run(ClusterCall call) throws InterruptedException {
         var node = call.node();
         call.target().local().ifPresent(cluster -> cluster.need(node));
-        var out = call.invocation().out();
+        var report = call.report();
         var dataOption = call.target().local().map(cluster -> NodeProcesses.dataOption(cluster, call.invocation()));
-        int code = new ClusterStatus(out, node, call.options().has("--wait"), dataOption).show(call::state);
+        int code = new ClusterStatus(report, node, call.options().has("--wait"), dataOption).show(call::state);
         // While nodes are down, further questions would only delay the report.
         if (code == 0 && node.isEmpty()) {
-            LeftThrottle.sentence(call.client()).ifPresent(out::println);
+            LeftThrottle.sentence(call.client()).ifPresent(report::note);
         }
         return code;
     }
@@ -36,22 +40,42 @@ record ClusterStatus(PrintStream out, Optional<Integer> node, boolean waits, Opt
     /** Returns the exit code. */
     int show(Supplier<ClusterState> ask) throws InterruptedException {
         long beganNanos = System.nanoTime();
-        var state = ask.get();
-        if (waits && mayGetBetter(state)) {
-            out.println(node.flatMap(state::obstacleToRestart).orElse("Not all nodes are up and in sync.")
-                    + " Waiting ...");
-            while (mayGetBetter(state) && System.nanoTime() - beganNanos < PATIENCE.toNanos()) {
-                Thread.sleep(PAUSE_MS);
-                state = ask.get();
+        boolean hasTold = false;
+        while (true) {
+            boolean mayWait = waits && System.nanoTime() - beganNanos < PATIENCE.toNanos();
+            String obstacle;
+            try {
+                var state = ask.get();
+                if (!mayWait || !mayGetBetter(state)) {
+                    return print(state);
+                }
+                obstacle = node.flatMap(state::obstacleToRestart).orElse("Not all nodes are up and in sync.");
+            } catch (ApiException e) {
+                if (!mayWait || !Membership.PASSING.contains(e.error())) {
+                    throw e;
+                }
+                obstacle = e.getMessage().replace('\n', ' ');
             }
+            if (!hasTold) {
+                report.note(obstacle + " Waiting ...");
+            }
+            hasTold = true;
+            Thread.sleep(PAUSE_MS);
         }
-        if (node.isEmpty()) {
-            state.lines(dataOption).forEach(out::println);
-            return state.isWhole() ? 0 : NOT_WHOLE;
+    }
+
+    private int print(ClusterState state) {
+        var obstacle = node.flatMap(state::obstacleToRestart);
+        var facts = new HashMap<>(state.facts());
+        node.ifPresent(id -> facts.put("canRestart", obstacle.isEmpty()));
+        var lines = node.map(id -> List.of(obstacle.orElse("Node " + id + " can be restarted now.")))
+                .orElseGet(() -> state.lines(dataOption));
+        if (report.isJson()) {
+            report.tell("status", String.join("\n", lines), facts);
+        } else {
+            lines.forEach(report.out()::println);
         }
-        var obstacle = state.obstacleToRestart(node.get());
-        out.println(obstacle.orElse("Node " + node.get() + " can be restarted now."));
-        return obstacle.isEmpty() ? 0 : NOT_WHOLE;
+        return (node.isEmpty() ? state.isWhole() : obstacle.isEmpty()) ? 0 : NOT_WHOLE;
     }
 
     private boolean mayGetBetter(ClusterState state) {

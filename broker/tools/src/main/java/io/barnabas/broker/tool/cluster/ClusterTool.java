@@ -27,7 +27,7 @@ public final class ClusterTool {
 
     private static final List<Action> ACTIONS = List.of(
             new Action("start", OF_START, FLAGS_OF_START, StartAndStop::start),
-            new Action("status", OF_START, FLAGS_OF_START, ClusterStatus::run),
+            new Action("status", OF_START, List.of("--wait", StartAndStop.SECURE, JSON), ClusterStatus::run),
             new Action("stop", OF_START, FLAGS_OF_START, StartAndStop::stop),
             new Action("kill", OF_START, FLAGS_OF_START, StartAndStop::kill),
             new Action("add", List.of("--port"), List.of(YES, JSON), AddNode::run),

@@ -64,6 +64,16 @@ record LocalVoters(LocalCluster cluster) {
                 .orElseThrow(() -> new Refusal(cluster.file(id) + " does not set controller.listener.names."));
     }
 
+    /** The addresses of the controller listeners that need neither TLS nor authentication. */
+    List<HostPort> openAddresses() {
+        return controllers().stream()
+                .filter(id -> cluster.settings(id).list("listener.security.protocol.map").stream()
+                        .filter(entry -> entry.startsWith(listener(id) + ":"))
+                        .allMatch(entry -> entry.endsWith(":PLAINTEXT")))
+                .map(this::address)
+                .toList();
+    }
+
     private HostPort address(int id) {
         var settings = cluster.settings(id);
         var prefix = listener(id) + "://";

@@ -2,11 +2,11 @@ package io.barnabas.broker.tool.cluster;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
@@ -36,7 +36,9 @@ record Membership(Client client) {
 
     private static final int PAUSE_MS = 200;
     private static final int TELLS_FENCED_BROKERS = 2;
-    private static final Set<ErrorCode> PASSING = EnumSet.of(
+
+    /** The errors of a cluster whose nodes start, stop or elect a controller. */
+    static final Set<ErrorCode> PASSING = Set.of(
             ErrorCode.REQUEST_TIMED_OUT,
             ErrorCode.NOT_LEADER_OR_FOLLOWER,
             ErrorCode.NOT_CONTROLLER,
@@ -105,11 +107,11 @@ record Membership(Client client) {
         }
     }
 
-    /** Waits until a broker works, and tells whether it does. */
-    boolean awaitBroker(int id) throws InterruptedException {
+    /** Waits until a broker works, as long as its process lives, and tells whether it does. */
+    boolean awaitBroker(int id, BooleanSupplier isAlive) throws InterruptedException {
         long beganNanos = System.nanoTime();
         while (!read().isUnfenced(id)) {
-            if (hasPassed(PATIENCE, beganNanos)) {
+            if (!isAlive.getAsBoolean() || hasPassed(ClusterStatus.PATIENCE, beganNanos)) {
                 return false;
             }
             Thread.sleep(PAUSE_MS);

@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.config.AdminListener;
@@ -25,6 +27,15 @@ final class NodeProcesses {
     private final Invocation call;
     /** The nodes that were running when the command began, by id. */
     private final Map<Integer, BrokerProcess> running = new TreeMap<>();
+
+    private final Map<Integer, Daemon> launched = new TreeMap<>();
+    private final long beganNanos = System.nanoTime();
+
+    private enum Outcome {
+        STARTED,
+        NEEDS_CONTROLLERS,
+        FAILED
+    }
 
     NodeProcesses(LocalCluster cluster, Invocation call) {
         this.cluster = cluster;
@@ -64,26 +75,42 @@ final class NodeProcesses {
         }
     }
 
+    /** Whether a node's process lives that ran when the command began, or that it has started. */
+    boolean isAlive(int id) {
+        return Optional.ofNullable(launched.get(id))
+                .map(Daemon::handle)
+                .or(() -> Optional.ofNullable(running.get(id)).map(BrokerProcess::handle))
+                .filter(ProcessHandle::isAlive)
+                .isPresent();
+    }
+
     /** Starts all at the same time, because a node is ready only when more than half run. Returns the exit code. */
     int start(Optional<Integer> node) throws IOException, InterruptedException {
-        node.map(List::of).orElseGet(cluster::nodes).forEach(cluster::needOwnData);
-        var starting = new TreeMap<Integer, Daemon>();
-        for (int id : node.map(List::of).orElseGet(cluster::nodes)) {
+        var ids = node.map(List::of).orElseGet(cluster::nodes);
+        ids.forEach(cluster::needOwnData);
+        for (int id : ids) {
             if (running.containsKey(id)) {
                 call.out().println("Node " + id + " is already running.");
             } else {
-                starting.put(id, launch(id));
+                launch(id);
             }
         }
-        if (call.isWatched() && !starting.isEmpty()) {
+        if (call.isWatched() && !launched.isEmpty()) {
             call.err().println("Starting. This takes a few seconds ...");
         }
-        boolean hasFailed = false;
-        for (var daemon : starting.entrySet()) {
-            hasFailed |= !await(daemon.getKey(), daemon.getValue(), node.isEmpty(), call.out()::println);
+        var outcomes = EnumSet.noneOf(Outcome.class);
+        for (int id : ids) {
+            outcomes.add(await(id, node.isEmpty(), call.out()::println));
         }
-        if (hasFailed) {
+        if (outcomes.contains(Outcome.FAILED)) {
             return 1;
+        }
+        if (outcomes.contains(Outcome.NEEDS_CONTROLLERS)) {
+            call.out()
+                    .println("Clients can connect when more than half of the controllers run. "
+                            + startCommand(Optional.empty()) + " starts all nodes.");
+            // Nodes are often started one after the other.
+            return node.isPresent() ? 0 : 1;
         }
         call.out().println("Clients connect to " + cluster.bootstrapServers());
         cluster.settings(node.orElse(cluster.nodes().get(0))).list("admin.listeners").stream()
@@ -94,14 +121,22 @@ final class NodeProcesses {
         return 0;
     }
 
-    private Daemon launch(int id) throws IOException {
-        return Daemon.start(
+    private void launch(int id) throws IOException {
+        var daemon = Daemon.start(
                 call, cluster.settings(id), List.of(cluster.file(id).toString()), cluster.logs(id), Daemon.USUAL_NAME);
+        launched.put(id, daemon);
+        if (daemon.outputBegin().isPresent()) {
+            PendingStart.begin(
+                    cluster.logs(id), daemon.handle(), daemon.outputBegin().getAsLong());
+        }
     }
 
-    /** Starts a node unless it runs, and tells whether it does now. */
+    /** Starts a node unless it runs, and tells whether it serves clients now. */
     boolean ensureRunning(int id, Consumer<String> sentences) throws IOException, InterruptedException {
-        return running.containsKey(id) || await(id, launch(id), true, sentences);
+        if (!running.containsKey(id)) {
+            launch(id);
+        }
+        return await(id, true, sentences) == Outcome.STARTED;
     }
 
     void ensureStopped(int id, Consumer<String> sentences) throws IOException, InterruptedException {
@@ -111,8 +146,35 @@ final class NodeProcesses {
         }
     }
 
-    /** Tells whether a node has started. What a single start would print goes into its file start.out. */
-    private boolean await(int id, Daemon daemon, boolean withOthers, Consumer<String> sentences)
+    private Outcome await(int id, boolean withOthers, Consumer<String> sentences)
+            throws IOException, InterruptedException {
+        var daemon = launched.get(id);
+        var start = PendingStart.of(
+                cluster.logs(id), daemon == null ? running.get(id).handle() : daemon.handle());
+        var controllers = new LocalVoters(cluster).controllers();
+        BooleanSupplier mayElect =
+                () -> 2 * controllers.stream().filter(this::isAlive).count() > controllers.size();
+        start.await(id, beganNanos, mayElect, call.err()::println);
+        if (daemon != null && !report(id, daemon, withOthers, sentences)) {
+            return Outcome.FAILED;
+        }
+        // The node may have got its controller while the report waited for one.
+        start.await(id, beganNanos, mayElect, call.err()::println);
+        if (start.hasStarted()) {
+            return Outcome.STARTED;
+        }
+        if (isAlive(id) && start.waitsForController() && !mayElect.getAsBoolean()) {
+            return Outcome.NEEDS_CONTROLLERS;
+        }
+        call.err()
+                .println("barnabas: Node " + id
+                        + (isAlive(id) ? " has not started within ten minutes, and keeps trying" : " has ended")
+                        + ". Its log is in " + cluster.logs(id) + ".");
+        return Outcome.FAILED;
+    }
+
+    /** Returns false if the node has ended. What a single start would print goes into its file start.out. */
+    private boolean report(int id, Daemon daemon, boolean withOthers, Consumer<String> sentences)
             throws IOException, InterruptedException {
         var lines = new ArrayList<String>();
         try {

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -99,6 +100,15 @@ public final class Daemon {
                                 + ". Set LOG_DIR to separate the two logs.");
             }
         }
+    }
+
+    public ProcessHandle handle() {
+        return process.toHandle();
+    }
+
+    /** Where its output begins in the file; empty if the line that tells of its start may go to another file. */
+    public OptionalLong outputBegin() {
+        return patience.equals(PATIENCE) ? OptionalLong.of(log.begin()) : OptionalLong.empty();
     }
 
     /** The first release wrote the output to barnabas.out, so scripts look there. What it has written is kept. */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Follows what a starting broker appends to its output file. */
-final class StartLog {
+public final class StartLog {
     private static final int LAST_LINES = 10;
     private static final int BYTES_PER_READ = 1 << 20;
     private static final Pattern ADDRESSES = Pattern.compile(" Clients can connect to (\\S+(?:, \\S+)*)\\. ");
@@ -22,6 +22,7 @@ final class StartLog {
     private static final Pattern WARNING = Pattern.compile("^barnabas: | (WARN|ERROR) ");
 
     private final Path file;
+    private final long begin;
     private final Deque<String> last = new ArrayDeque<>();
     private final List<String> warnings = new ArrayList<>();
     private final ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
@@ -32,12 +33,22 @@ final class StartLog {
 
     /** Skips what the file has now. */
     StartLog(Path file) throws IOException {
+        this(file, Files.exists(file) ? Files.size(file) : 0);
+    }
+
+    /** @param begin where the output of this start begins in the file */
+    public StartLog(Path file, long begin) {
         this.file = file;
-        position = Files.exists(file) ? Files.size(file) : 0;
+        this.begin = begin;
+        position = begin;
+    }
+
+    long begin() {
+        return begin;
     }
 
     /** Reads the new lines. */
-    void read() throws IOException {
+    public void read() throws IOException {
         try (var in = Files.newInputStream(file)) {
             in.skipNBytes(Math.min(position, Files.size(file)));
             for (byte next : in.readNBytes(BYTES_PER_READ)) {
@@ -72,7 +83,7 @@ final class StartLog {
         return pattern.matcher(line).results().findFirst().map(found -> found.group(1));
     }
 
-    boolean hasStarted() {
+    public boolean hasStarted() {
         return hasStarted;
     }
 
@@ -82,12 +93,12 @@ final class StartLog {
     }
 
     /** The broker's sentence, as long as it waits for a controller. */
-    Optional<String> waitForController() {
+    public Optional<String> waitForController() {
         return waitForController;
     }
 
     /** The warnings and errors since the last call. */
-    List<String> takeWarnings() {
+    public List<String> takeWarnings() {
         var taken = List.copyOf(warnings);
         warnings.clear();
         return taken;

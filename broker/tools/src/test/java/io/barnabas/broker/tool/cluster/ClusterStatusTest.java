@@ -2,14 +2,20 @@ package io.barnabas.broker.tool.cluster;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ClusterStatusTest {
@@ -26,8 +32,71 @@ class ClusterStatusTest {
 
     /** It fails if it asks for more states than these. */
     private int waitForNodeOne(ClusterState... states) throws InterruptedException {
-        return new ClusterStatus(new PrintStream(out, true, UTF_8), Optional.of(1), true, Optional.empty())
-                .show(List.of(states).iterator()::next);
+        return status(Optional.of(1), true, false).show(List.of(states).iterator()::next);
+    }
+
+    private ClusterStatus status(Optional<Integer> node, boolean waits, boolean isJson) {
+        return new ClusterStatus(new Report(new PrintStream(out, true, UTF_8), isJson), node, waits, Optional.empty());
+    }
+
+    /** Fails with each of the errors, and then finds a whole cluster. */
+    private static Supplier<ClusterState> after(ErrorCode... errors) {
+        var left = List.of(errors).iterator();
+        return () -> {
+            if (left.hasNext()) {
+                throw new ApiException(left.next(), "No answer.");
+            }
+            return state(ALL, ALL);
+        };
+    }
+
+    private static ClusterState withNodeOneDown(Duration age) {
+        var whole = state(ALL, ALL);
+        var nodes = new ArrayList<>(whole.nodes());
+        nodes.set(0, new ClusterState.Node(1, "host:1", ClusterState.Status.DOWN, age));
+        return new ClusterState(nodes, 2, ALL, List.of(), whole.partitions());
+    }
+
+    @Test
+    void itWaitsThroughRefusedAndClosedConnections() throws Exception {
+        var ask = after(ErrorCode.BROKER_NOT_AVAILABLE, ErrorCode.NETWORK_EXCEPTION, ErrorCode.REQUEST_TIMED_OUT);
+        assertEquals(0, status(Optional.of(1), true, false).show(ask));
+        assertEquals("No answer. Waiting ...\nNode 1 can be restarted now.\n", out.toString(UTF_8));
+    }
+
+    @Test
+    void itWaitsOnlyIfAskedAndNotForAWrongPassword() {
+        assertThrows(ApiException.class, () -> status(Optional.empty(), false, false)
+                .show(after(ErrorCode.BROKER_NOT_AVAILABLE)));
+        assertThrows(ApiException.class, () -> status(Optional.empty(), true, false)
+                .show(after(ErrorCode.SASL_AUTHENTICATION_FAILED)));
+    }
+
+    @Test
+    void itWaitsForASilentNodeWhileItsProcessLives() throws Exception {
+        assertEquals(0, waitForNodeOne(withNodeOneDown(Duration.ofSeconds(40)), state(ALL, ALL)));
+        assertEquals(2, waitForNodeOne(withNodeOneDown(Duration.ofSeconds(40)), withNodeOneDown(null)));
+        assertTrue(out.toString(UTF_8).endsWith("Node 1 does not answer. Start it.\n"));
+    }
+
+    @Test
+    void noOtherNodeRestartsWhileAVoterDoesNotVote() throws Exception {
+        var whole = state(ALL, ALL);
+        var state = new ClusterState(whole.nodes(), 1, ALL, List.of(), List.of(3), whole.partitions());
+        assertEquals(2, status(Optional.of(1), false, false).show(() -> state));
+        assertEquals("Do not restart node 1 now: controller 3 does not vote yet.\n", out.toString(UTF_8));
+    }
+
+    @Test
+    void jsonNamesTheVotersAndThoseThatRefuse() throws Exception {
+        var state = new ClusterState(state(ALL, ALL).nodes(), -1, List.of(1, 2), List.of(), List.of(2), List.of());
+        assertEquals(2, status(Optional.empty(), false, true).show(() -> state));
+        var line = out.toString(UTF_8);
+        assertEquals(1, line.lines().count(), line);
+        for (var field :
+                List.of("\"voters\":[1,2]", "\"refusingVoters\":[2]", "\"controller\":-1", "\"healthy\":false")) {
+            assertTrue(line.contains(field), line);
+        }
     }
 
     @Test

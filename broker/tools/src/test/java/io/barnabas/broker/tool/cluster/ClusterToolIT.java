@@ -100,6 +100,7 @@ class ClusterToolIT {
             var noController = "No controller is active: more than half of the controllers (\\[.*] )?must run\\.";
             var alone = status(servers);
             assertTrue(alone.code() == 2 && alone.hasLine(noController), alone::toString);
+            assertTrue(alone.hasLine("The voters are 1, 2, 3\\."), alone::toString);
             var topics = command(servers, "topic", "list");
             assertEquals(0, topics.code(), topics::toString);
             assertTrue(topics.hasLine("t +3 .*"), topics::toString);
