@@ -74,7 +74,7 @@ public final class JRaftQuorum implements Quorum {
     private final CommittedFile committed;
     private final NewVoter self;
     private final LoggedVoters logged;
-    private final VoterAdmission admission = new VoterAdmission(() -> this.node.getLastCommittedIndex());
+    private final VoterAdmission admission;
     private final RaftMessageClient client;
     private final EarlyElection early;
     private final Semaphore room = new Semaphore(MAX_IN_FLIGHT);
@@ -102,6 +102,8 @@ public final class JRaftQuorum implements Quorum {
         this.committed = new CommittedFile(config.directory(), space);
         this.self = new NewVoter(config.directory(), storage.log());
         this.logged = new LoggedVoters(config.nodeId(), storage.log());
+        this.admission = new VoterAdmission(
+                () -> node.getLastCommittedIndex(), voter -> logged.all().contains(voter));
         this.client = new RaftMessageClient(transport, self, logged, admission, this::notifyLateFollower);
         this.early = new EarlyElection(config.nodeId(), group(), storage.log(), client, this::describe);
     }

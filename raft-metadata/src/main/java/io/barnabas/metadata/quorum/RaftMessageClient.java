@@ -145,9 +145,8 @@ final class RaftMessageClient implements RpcClient {
         if (request instanceof RequestVoteRequest vote && !self.isCatchingUp() && voters.isPairedWith(nodeId)) {
             return askPartner(nodeId, vote, timeoutMs);
         }
-        boolean isUrgent = RaftMessages.isUrgent(request);
-        var answer = exchange(nodeId, request, self.isCatchingUp(), isUrgent, timeoutMs);
-        if (isUrgent || !admission.awaits(nodeId)) {
+        var answer = exchange(nodeId, request, self.isCatchingUp(), RaftMessages.isUrgent(request), timeoutMs);
+        if (!admission.concerns(nodeId)) {
             return answer;
         }
         return answer.thenCompose(reply ->

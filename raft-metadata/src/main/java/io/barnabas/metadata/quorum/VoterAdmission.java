@@ -6,12 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.google.protobuf.Message;
 
 /**
  * Keeps the leader from counting a new voter that still refuses to vote ({@link NewVoter}). JRaft counts a node as soon
@@ -22,6 +24,7 @@ final class VoterAdmission {
     /** Two requests may try to add the same node, and the end of one must not affect the other. */
     private static final class Attempt {
         private final int nodeId;
+        private volatile boolean votes;
 
         Attempt(int nodeId) {
             this.nodeId = nodeId;
@@ -30,8 +33,11 @@ final class VoterAdmission {
 
     private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
     private final LongSupplier committedIndex;
+    private final IntPredicate isCounted;
 
-    VoterAdmission(LongSupplier committedIndex) {
+    /** @param isCounted whether the log names a node as a voter */
+    VoterAdmission(LongSupplier committedIndex, IntPredicate isCounted) {
+        this.isCounted = isCounted;
         this.committedIndex = committedIndex;
     }
 
@@ -42,8 +48,8 @@ final class VoterAdmission {
         change.whenComplete((added, failure) -> attempts.remove(attempt));
     }
 
-    /** Whether a node is being added, and it is not known yet that it votes. */
-    boolean awaits(int nodeId) {
+    /** Whether a node is being added. */
+    boolean concerns(int nodeId) {
         return !attempts.isEmpty() && attempts.stream().anyMatch(attempt -> attempt.nodeId == nodeId);
     }
 
@@ -54,7 +60,12 @@ final class VoterAdmission {
      */
     CompletionStage<byte[]> check(
             int nodeId, Object request, byte[] reply, Function<Object, CompletionStage<byte[]>> send) {
-        var heartbeat = heartbeatAfter(request, RaftMessages.decode(reply));
+        var decoded = RaftMessages.decode(reply);
+        if (attempts.stream().noneMatch(attempt -> attempt.nodeId == nodeId && !attempt.votes)) {
+            boolean isOverlooked = RaftMessages.isUrgent(request) && isSuccess(decoded) && !isCounted.test(nodeId);
+            return CompletableFuture.completedFuture(isOverlooked ? askForProbe(decoded) : reply);
+        }
+        var heartbeat = RaftMessages.isUrgent(request) ? null : heartbeatAfter(request, decoded);
         if (heartbeat == null) {
             return CompletableFuture.completedFuture(reply);
         }
@@ -62,9 +73,18 @@ final class VoterAdmission {
             if (!isSuccess(RaftMessages.decode(answer)) || RaftMessages.isOfNewVoter(answer)) {
                 return CompletableFuture.failedFuture(new IOException("node " + nodeId + " does not vote yet"));
             }
-            attempts.removeIf(attempt -> attempt.nodeId == nodeId);
+            attempts.stream().filter(attempt -> attempt.nodeId == nodeId).forEach(attempt -> attempt.votes = true);
             return CompletableFuture.completedFuture(reply);
         });
+    }
+
+    /**
+     * JRaft misses a confirmation that comes while it renews its wait for one, and a quiet log brings no other. After a
+     * refused heartbeat, it asks the node for its last entry.
+     */
+    private static byte[] askForProbe(Message answer) {
+        return RaftMessages.encode(
+                ((AppendEntriesResponse) answer).toBuilder().setSuccess(false).build());
     }
 
     /** Returns null if the node still lacks committed entries, because JRaft then does not count it either. */
