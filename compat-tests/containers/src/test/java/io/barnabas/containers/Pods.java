@@ -160,6 +160,7 @@ final class Pods implements AutoCloseable {
         if (mount.path("name").equals(chart.statefulSet().at("/spec/volumeClaimTemplates/0/metadata/name"))) {
             var option = "--volume=" + container(pod) + ":" + path;
             // A new volume belongs to the image's user. The image has no chgrp with which to do what fsGroup does.
+            // Docker would give an empty volume the mode from the image again.
             if (volumes.add(container(pod))
                     && spec().at("/securityContext/runAsUser").asInt() != IMAGE_USER) {
                 Ended.run(
@@ -169,8 +170,9 @@ final class Pods implements AutoCloseable {
                                 "--network=none",
                                 option,
                                 broker().path("image").asText(),
-                                "chmod",
-                                "777",
+                                "bash",
+                                "-c",
+                                "mkdir $0/lost+found && chmod 777 $0",
                                 path)
                         .output();
             }
