@@ -190,11 +190,11 @@ class LateMetadataTest {
     @Test
     void aBrokerThatStaysBehindDelaysOnlyOneChangeUntilItHasCaughtUp() {
         script.cluster().quorum().holdBack(LATE, 20_000);
-        assertEquals(5_000, confirmationMs(1), 200);
+        assertEquals(5_000.0, (double) confirmationMs(1), 200.0);
         assertTrue(confirmationMs(2) < 200);
         script.pass(20_000);
         script.cluster().quorum().holdBack(LATE, 2_000);
-        assertEquals(2_000, confirmationMs(3), 400);
+        assertEquals(2_000.0, (double) confirmationMs(3), 400.0);
     }
 
     @Test
