@@ -94,15 +94,30 @@ final class Groups {
         byCoordinator.forEach((broker, groups) -> requests.put(broker, ShareOffsets.request(groups)));
         Map<String, Map<TopicPartition, Long>> lags = new HashMap<>();
         Map<Integer, DescribeShareGroupOffsetsResponse> responses = cluster.ask(requests);
-        for (var response : responses.values()) {
-            for (var group : response.groups()) {
+        Map<Integer, List<String>> postponed = new TreeMap<>();
+        for (var response : responses.entrySet()) {
+            for (var group : response.getValue().groups()) {
+                if (isPostponed(group.errorCode())) {
+                    postponed
+                            .computeIfAbsent(response.getKey(), none -> new ArrayList<>())
+                            .add(group.groupId());
+                    continue;
+                }
                 Map<TopicPartition, Long> behind = new HashMap<>();
                 ShareOffsets.read(group)
                         .forEach((partition, stored) -> behind.put(partition, stored.lag() == null ? 0 : stored.lag()));
                 lags.put(group.groupId(), behind);
             }
         }
+        if (!lags.isEmpty() && !postponed.isEmpty()) {
+            lags.putAll(shareLags(cluster, postponed));
+        }
         return lags;
+    }
+
+    /** A coordinator answers this for the groups that do not fit into its response. */
+    private static boolean isPostponed(short errorCode) {
+        return errorCode == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code();
     }
 
     /** Gets the committed offsets of groups, with one request to each coordinator. */
@@ -121,9 +136,15 @@ final class Groups {
         Map<Uuid, String> names = new HashMap<>();
         cluster.metadata().topics().forEach(topic -> names.put(topic.topicId(), topic.name()));
         Map<String, Map<TopicPartition, Long>> committed = new HashMap<>();
-        for (OffsetFetchResponse response :
-                cluster.<OffsetFetchResponse>ask(requests).values()) {
-            for (var group : response.groups()) {
+        Map<Integer, List<String>> postponed = new TreeMap<>();
+        for (var response : cluster.<OffsetFetchResponse>ask(requests).entrySet()) {
+            for (var group : response.getValue().groups()) {
+                if (isPostponed(group.errorCode())) {
+                    postponed
+                            .computeIfAbsent(response.getKey(), none -> new ArrayList<>())
+                            .add(group.groupId());
+                    continue;
+                }
                 Map<TopicPartition, Long> offsets = new HashMap<>();
                 for (var topic : group.topics()) {
                     String name = topic.name().isEmpty() ? names.get(topic.topicId()) : topic.name();
@@ -136,6 +157,9 @@ final class Groups {
                 }
                 committed.put(group.groupId(), offsets);
             }
+        }
+        if (!committed.isEmpty() && !postponed.isEmpty()) {
+            committed.putAll(committed(cluster, postponed));
         }
         return committed;
     }
