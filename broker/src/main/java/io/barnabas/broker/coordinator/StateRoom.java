@@ -18,7 +18,7 @@ public interface StateRoom {
         public void add(int owner, long bytes) {}
     };
 
-    /** @param isNew false if the bytes belong to a group or a transactional id that exists */
+    /** Whether an owner may add so much. {@code isNew} is false for a group or a transactional id that exists. */
     boolean admits(int owner, long bytes, boolean isNew);
 
     /** Reports that the owner with this name was not admitted. Returns the message for the client. */

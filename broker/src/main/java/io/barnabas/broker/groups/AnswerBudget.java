@@ -13,16 +13,7 @@ import io.barnabas.protocol.ErrorCode;
 public final class AnswerBudget {
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
 
-    private final long maxBytes;
     private long usedBytes;
-
-    public AnswerBudget() {
-        this(MAX_BYTES);
-    }
-
-    AnswerBudget(long maxBytes) {
-        this.maxBytes = maxBytes;
-    }
 
     /** Like {@link GroupCoordinator#read}, for a query whose result grows with the group. */
     public <R> CompletableFuture<R> read(
@@ -38,8 +29,8 @@ public final class AnswerBudget {
                 failure);
     }
 
-    synchronized boolean tryTake(long bytes) {
-        boolean fits = usedBytes == 0 || bytes == 0 || usedBytes + bytes <= maxBytes;
+    private synchronized boolean tryTake(long bytes) {
+        boolean fits = usedBytes == 0 || bytes == 0 || usedBytes + bytes <= MAX_BYTES;
         usedBytes += fits ? bytes : 0;
         return fits;
     }

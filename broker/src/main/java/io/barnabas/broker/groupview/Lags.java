@@ -61,6 +61,7 @@ public final class Lags implements Supplier<List<Family>> {
     private final Partitions partitions;
     private final Function<Collection<TopicPartition>, Map<TopicPartition, Long>> watermarksElsewhere;
     private final int maxSeries;
+    private final long maxPageBytes;
     private final LongSupplier epochMs;
     private final RecordTimes times = new RecordTimes();
 
@@ -76,6 +77,17 @@ public final class Lags implements Supplier<List<Family>> {
             Function<Collection<TopicPartition>, Map<TopicPartition, Long>> watermarksElsewhere,
             int maxSeries,
             LongSupplier epochMs) {
+        this(groups, partitions, watermarksElsewhere, maxSeries, epochMs, MAX_PAGE_BYTES);
+    }
+
+    Lags(
+            GroupCoordinator groups,
+            Partitions partitions,
+            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> watermarksElsewhere,
+            int maxSeries,
+            LongSupplier epochMs,
+            long maxPageBytes) {
+        this.maxPageBytes = maxPageBytes;
         this.groups = groups;
         this.partitions = partitions;
         this.watermarksElsewhere = watermarksElsewhere;
@@ -115,7 +127,7 @@ public final class Lags implements Supplier<List<Family>> {
             } while (after != null);
         }
         int found = positions.size();
-        PageLimit.cut(positions, Lags::bytesOnPage, MAX_PAGE_BYTES);
+        PageLimit.cut(positions, Lags::bytesOnPage, maxPageBytes);
         tooLong += found - positions.size();
         var elsewhere = watermarksElsewhere.apply(positions.stream()
                 .map(Position::partition)

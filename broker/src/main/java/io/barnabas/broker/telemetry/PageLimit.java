@@ -37,7 +37,7 @@ public final class PageLimit {
     }
 
     private static long bytesOf(Sample sample) {
-        long bytes = sample.name.length() + VALUE_BYTES;
+        long bytes = (long) sample.name.length() + VALUE_BYTES;
         for (int i = 0; i < sample.labelNames.size(); i++) {
             bytes += LABEL_BYTES + sample.labelNames.get(i).length() + bytesOf(sample.labelValues.get(i));
         }

@@ -92,6 +92,24 @@ class LagsTest {
         assertEquals(0, omitted(page));
     }
 
+    @Test
+    void groupsWithLongNamesAreOmittedBeforeThePageGetsTooLarge() throws Exception {
+        world.topic(LogConfig.DEFAULTS);
+        for (int i = 0; i < 20; i++) {
+            world.commit(i + "\u8a9e".repeat(990), 0);
+        }
+        world.commit("usual", 0);
+        var telemetry = new Telemetry();
+        telemetry.source(new Lags(world.groups, world.partitions, partitions -> Map.of(), 1_000, () -> 0, 50_000));
+        endpoint.close();
+        endpoint = AdminEndpoint.open("127.0.0.1", 0, telemetry, () -> FINE, () -> FINE, (path, query) -> null);
+        var page = scrape();
+        var known = groups(page, "kafka_consumergroup_lag");
+        assertEquals(6, known.size());
+        assertTrue(known.contains("usual"));
+        assertEquals(15, omitted(page));
+    }
+
     private String scrape() throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + endpoint.port() + "/metrics"))
                 .build();

@@ -17,7 +17,7 @@ import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Moment;
-import io.barnabas.broker.coordinator.StateRoom;
+import io.barnabas.broker.coordinator.SmallPool;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.coordinator.ShareSnapshotKey;
@@ -39,6 +39,8 @@ class ShareShardTest {
 
     private final Set<Uuid> topics = new HashSet<>(Set.of(KEY.topicId(), OTHER.topicId()));
     private final List<CoordinatorRecord> log = new ArrayList<>();
+    private final SmallPool keyPool = new SmallPool(100_000);
+    private final SmallPool rangePool = new SmallPool(100_000);
     private int logStart;
     private long nowMs;
     private ShareShard shard = loaded();
@@ -47,8 +49,8 @@ class ShareShardTest {
         var loaded = new ShareShard(
                 new ShareShard.Config(5, PRUNE_MS, () -> 2_000, 1_000),
                 key -> topics.contains(key.topicId()),
-                StateRoom.UNLIMITED,
-                StateRoom.UNLIMITED);
+                keyPool.room(),
+                rangePool.room());
         for (var record : log.subList(logStart, log.size())) {
             loaded.replay(ShareStateRecords.read(record.encodedKey(), record.encodedValue()), -1);
         }
@@ -274,5 +276,27 @@ class ShareShardTest {
 
         assertEquals(
                 new StoredState(1, 3, 4, 1, accepted), loaded().summary(KEY).state());
+    }
+
+    @Test
+    void withoutMemoryOnlyFewGapsAreStored() {
+        assertEquals(ErrorCode.NONE, ask(new StateCall.Initialize(KEY, 1, 0)).error());
+        var gaps = IntStream.range(0, 40)
+                .mapToObj(at -> batch(2L * at + 1, 2L * at + 1, ACKNOWLEDGED, 1))
+                .toArray(StateBatch[]::new);
+        keyPool.resize(0);
+        rangePool.resize(0);
+        assertEquals(
+                ErrorCode.INVALID_REQUEST,
+                ask(new StateCall.Initialize(OTHER, 1, 0)).error());
+        assertEquals(ErrorCode.INVALID_REQUEST, write(1, 0, 0, gaps));
+        assertEquals(ErrorCode.NONE, write(1, 0, 0, gaps[0], gaps[1]));
+        rangePool.resize(100_000);
+        assertEquals(ErrorCode.NONE, write(1, 0, 0, gaps));
+        rangePool.resize(0);
+        assertEquals(ErrorCode.NONE, write(1, 0, 10));
+        assertTrue(rangePool.usedBytes() > 0);
+        assertEquals(ErrorCode.NONE, ask(new StateCall.Delete(KEY)).error());
+        assertEquals(0, keyPool.usedBytes() + rangePool.usedBytes());
     }
 }

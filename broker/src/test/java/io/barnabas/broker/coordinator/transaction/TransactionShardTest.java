@@ -8,6 +8,7 @@ import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Moment;
 import io.barnabas.broker.coordinator.Pending;
+import io.barnabas.broker.coordinator.SmallPool;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
@@ -37,6 +38,8 @@ class TransactionShardTest {
 
     private final List<CoordinatorRecord> log = new ArrayList<>();
     private final List<MarkersDue> due = new ArrayList<>();
+    private final SmallPool idPool = new SmallPool(100_000);
+    private final SmallPool partitionPool = new SmallPool(100_000);
     private TransactionShard shard;
     private short transactionVersion = 2;
     private long nextProducerId = 1;
@@ -54,7 +57,7 @@ class TransactionShardTest {
                 () -> transactionVersion,
                 () -> nextProducerId < 0 ? -1 : nextProducerId++,
                 () -> firstProducerId,
-                TransactionAccounts.unlimited());
+                new TransactionAccounts(idPool.room(), partitionPool.room()));
         log.forEach(record -> shard.replay(
                 TransactionRecords.read(record.encodedKey(), record.encodedValue()), RecordBatch.NO_PRODUCER_ID));
         take(shard.loaded(now()));
@@ -129,6 +132,43 @@ class TransactionShardTest {
 
     private String state() {
         return shard.describe("a").transactionState();
+    }
+
+    private ErrorCode init(String principal, String id) {
+        var call = new Call();
+        var request = new InitProducerIdRequest().transactionalId(id).transactionTimeoutMs(TIMEOUT_MS);
+        take(shard.initProducerId(now(), principal, request, call));
+        return ErrorCode.of(((InitProducerIdResponse) call.answer).errorCode());
+    }
+
+    @Test
+    void newIdsOfAGreedyUserAreRefusedUntilOldOnesExpire() {
+        int ids = 0;
+        while (ids < 1_000 && init("User:a", "id-" + ids) == ErrorCode.NONE) {
+            ids++;
+        }
+        assertEquals(ErrorCode.POLICY_VIOLATION, init("User:a", "id-" + ids));
+        assertEquals(ErrorCode.NONE, init("User:a", "id-0"));
+        assertEquals(ErrorCode.NONE, init("User:b", "other"));
+        pass(WEEK_MS + HOUR_MS);
+        assertEquals(0, idPool.usedBytes());
+        assertEquals(ErrorCode.NONE, init("User:a", "id-" + ids));
+    }
+
+    @Test
+    void aTransactionWithoutRoomForMorePartitionsCanEnd() {
+        var producer = producer();
+        assertEquals(ErrorCode.NONE, added(add(producer, P0)));
+        partitionPool.resize(partitionPool.usedBytes());
+        idPool.resize(0);
+        assertEquals(ErrorCode.COORDINATOR_NOT_AVAILABLE, added(add(producer, P1)));
+        assertEquals(ErrorCode.NONE, added(add(producer, P0)));
+        var end = end(producer, true);
+        written(due.get(0), P0);
+        assertEquals(ErrorCode.NONE, ended(end));
+        assertEquals(0, partitionPool.usedBytes());
+        partitionPool.resize(10_000);
+        assertEquals(ErrorCode.NONE, added(add(producer(), P0, P1)));
     }
 
     @Test
