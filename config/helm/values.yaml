@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these values.
+# docs/reference/containers.md explains these values.
 
 # Build the image with `bin/barnabas image`, and push it to a registry of your own.
 image:

@@ -40,7 +40,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.logDirectory }} on {{ $labels.instance }} is full"
-          description: "The broker rejects records until there is space. docs/full-disk.md explains how to free some."
+          description: "The broker rejects records until there is space. docs/guides/recover.md explains how to free some."
 
       - alert: LogDirectoryFailed
         expr: kafka_log_logmanager_logdirectoryoffline > 0
@@ -66,7 +66,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.logDirectory }} on {{ $labels.instance }} is almost full, or will be within a day"
-          description: "docs/full-disk.md explains how to free space before the broker rejects records."
+          description: "docs/guides/recover.md explains how to free space before the broker rejects records."
 
       - alert: UnderReplicatedPartitions
         expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
@@ -106,7 +106,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
-          description: "Raise LimitNOFILE or `ulimit -n`; see docs/operations.md."
+          description: "Raise LimitNOFILE or `ulimit -n`; see docs/reference/limits.md."
 
       - alert: CertificateExpires
         expr: barnabas_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400 # adjust
@@ -114,7 +114,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.listener }} on {{ $labels.instance }} expires soon, or has expired"
-          description: "Replace the keystore. The node loads it without a restart; see docs/security.md."
+          description: "Replace the keystore. The node loads it without a restart; see docs/reference/security.md."
 
       - alert: CertificateRefused
         expr: barnabas_tls_renewal_refused > 0

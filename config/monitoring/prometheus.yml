@@ -12,5 +12,5 @@ scrape_configs:
       # The addresses in admin.listeners of all nodes, also of controllers.
       - targets: ["localhost:9644"]
 
-    # For dashboards that need other names, add the rules in docs/metrics.md here.
+    # For dashboards that need other names, add the rules in docs/reference/metrics.md here.
     # metric_relabel_configs:

@@ -61,7 +61,7 @@ tests:
           - exp_labels: {severity: warning, instance: a, logDirectory: /data}
             exp_annotations:
               summary: The disk of /data on a is almost full, or will be within a day
-              description: docs/full-disk.md explains how to free space before the broker rejects records.
+              description: docs/guides/recover.md explains how to free space before the broker rejects records.
 
   - name: a certificate has ten days left, and its successor is broken
     interval: 5m
@@ -77,7 +77,7 @@ tests:
           - exp_labels: {severity: warning, instance: a, listener: SSL}
             exp_annotations:
               summary: The certificate of SSL on a expires soon, or has expired
-              description: Replace the keystore. The node loads it without a restart; see docs/security.md.
+              description: Replace the keystore. The node loads it without a restart; see docs/reference/security.md.
       - eval_time: 4d
         alertname: CertificateRefused
         exp_alerts:

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** A copy of a stopped broker's log directory brings back everything, as docs/operations.md promises. */
+/** A copy of a stopped broker's log directory brings back everything, as docs/guides/recover.md promises. */
 class BackupIT {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 

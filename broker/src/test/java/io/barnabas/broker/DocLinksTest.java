@@ -5,17 +5,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import io.barnabas.broker.testing.ManualLinks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks that the links of the Markdown files, and the paths in messages, lead to a file and its heading. */
 class DocLinksTest {
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+    private static final Pattern PRODUCT = Pattern.compile("(bin|config|.*/src/main)/.*");
 
     /** What the READMEs, messages and alerts of releases name in docs. */
     private static final String RELEASED = """
@@ -41,6 +44,29 @@ class DocLinksTest {
         for (var link : RELEASED.strip().split("\\s+", -1)) {
             assertTrue(ManualLinks.resolves(PROJECT.resolve("docs"), link), link);
         }
+    }
+
+    @Test
+    void messagesNamePagesAndHeadingsThatExist() throws IOException {
+        var wrong = new ArrayList<String>();
+        int count = 0;
+        for (var file : ManualLinks.files(PROJECT)) {
+            var name = PROJECT.relativize(file).toString();
+            if (PRODUCT.matcher(name).matches()) {
+                for (var link : ManualLinks.mentions(Files.readString(file, ISO_8859_1))) {
+                    count++;
+                    if (!ManualLinks.resolves(PROJECT, link) || isPointer(link)) {
+                        wrong.add(name + ": " + link);
+                    }
+                }
+            }
+        }
+        assertEquals(List.of(), wrong, "these lead nowhere, or only to a pointer page");
+        assertTrue(count > 20, count + " paths were found");
+    }
+
+    private static boolean isPointer(String link) throws IOException {
+        return Files.readString(PROJECT.resolve(link.split("#", 2)[0])).startsWith("Moved to ");
     }
 
     @Test

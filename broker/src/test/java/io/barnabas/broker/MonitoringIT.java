@@ -36,7 +36,7 @@ class MonitoringIT {
 
     /**
      * The metrics in public dashboards for the JMX exporter: those of Strimzi and kafka_exporter, and those of Grafana
-     * and Confluent after the renaming that docs/metrics.md describes. Metrics that this page lists as missing are left
+     * and Confluent after the renaming that docs/reference/metrics.md describes. Metrics that this page lists as missing are left
      * out.
      */
     private static final List<String> OF_COMMON_DASHBOARDS = List.of(

@@ -105,11 +105,11 @@ public final class AdminEndpoints implements AutoCloseable {
         try {
             var own = listener.usesTls() ? protection : new Protection(Optional.empty(), protection.metricsToken());
             var endpoint = AdminEndpoint.open(address.host(), address.port(), own, telemetry, healthz, readyz, pages);
-            LOG.info("The web page, /metrics, /healthz and /readyz are at {}", listener.url(endpoint.port()));
+            LOG.info("The web UI, /metrics, /healthz and /readyz are at {}", listener.url(endpoint.port()));
             opened.add(endpoint);
         } catch (IOException e) {
             LOG.warn(
-                    "The broker runs without its web page, /metrics, /healthz and /readyz. {}",
+                    "The broker runs without its web UI, /metrics, /healthz and /readyz. {}",
                     ListenFailure.explain("admin.listeners", address.host(), address.port(), e));
         }
     }

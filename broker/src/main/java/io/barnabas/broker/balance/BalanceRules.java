@@ -310,7 +310,7 @@ final class BalanceRules {
         }
         var fresh = now.brokers(id -> now.isUp(id) && !now.isStable(id));
         if (!fresh.isEmpty()) {
-            return "Brokers " + fresh + " get their share when they have run for long enough.";
+            return "Brokers " + fresh + " get replicas when they have run for long enough.";
         }
         var spared = now.brokers(id -> now.isUp(id) && now.spared().contains(id));
         return spared.isEmpty() ? null : "Brokers " + spared + " get no share yet, because their disks were too full.";

@@ -114,8 +114,8 @@ public final class SecurityWarnings {
         return open.isEmpty()
                 ? Optional.empty()
                 : Optional.of("Whoever can connect to " + String.join(" or ", open)
-                        + " can read, write and delete everything, because there is no login and there are no ACLs."
-                        + " Let only trusted machines connect, or see docs/security.md.");
+                        + " can read, write and delete everything, because there is no authentication and there are no ACLs."
+                        + " Let only trusted machines connect, or see docs/guides/secure.md.");
     }
 
     private static boolean admitsAnybody(Listener listener, BrokerConfig config) {
@@ -132,7 +132,7 @@ public final class SecurityWarnings {
 
     private static void ofAdmin(AdminListener listener, BrokerConfig config, List<String> warnings) {
         if (!listener.usesTls()) {
-            warnings.add("Passwords for the web page at " + listener.address() + " cross the network unencrypted. Put"
+            warnings.add("Passwords for the web UI at " + listener.address() + " cross the network unencrypted. Put"
                     + " https:// in front of this address in admin.listeners, unless a proxy adds TLS.");
         }
         if (config.metricsToken().isEmpty()) {

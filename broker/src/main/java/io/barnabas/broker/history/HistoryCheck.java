@@ -72,7 +72,7 @@ public final class HistoryCheck {
                 + ". The controllers were formatted again, restored from a backup, or belong to a copy"
                 + " of this cluster. No records were deleted. Give the controllers their newest volumes back, and start"
                 + " this broker again. If those are lost for good, set " + ABANDON + "=" + mismatch.era
-                + ", after reading \"Lost metadata\" in docs/recovery.md."
+                + ", after reading \"Lost metadata\" in docs/guides/recover.md."
                 + (given.isEmpty() ? "" : " The key is set, but does not have this id.");
     }
 

@@ -46,7 +46,7 @@ record PageAccess(
             Optional::empty);
 
     private static final String NO_LOGIN = "This cluster is secured, and visitors cannot log in here. Open the page of"
-            + " a broker that has a listener with PLAIN, SCRAM or OAUTHBEARER. See \"Access\" in docs/web-page.md.";
+            + " a broker that has a listener with PLAIN, SCRAM or OAUTHBEARER. See \"Access\" in docs/reference/ui.md.";
 
     static PageAccess of(BrokerConfig config, Supplier<MetadataImage> image) {
         var listener = PageListener.of(config);

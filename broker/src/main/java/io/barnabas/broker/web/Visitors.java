@@ -86,7 +86,7 @@ final class Visitors {
         }
         if (access.mechanisms().stream().anyMatch(credentials::suit)) {
             // The broker's own line has the address of this node. Its delay limits how many lines there can be.
-            LOG.info("Failed authentication on the web page from {}, with {}", visitor.from(), forLog(credentials));
+            LOG.info("Failed authentication on the web UI from {}, with {}", visitor.from(), forLog(credentials));
         }
         throw new ApiException(
                 ErrorCode.SASL_AUTHENTICATION_FAILED,

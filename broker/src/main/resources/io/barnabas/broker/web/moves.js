@@ -38,7 +38,7 @@ const KINDS = {idle: 'good', moving: 'info', waiting: 'warning', blocked: 'bad'}
 /** @param {Moves} answer */
 function summary({restricted, automatic, count: all, moves}) {
   if (restricted) {
-    return ['Moves need the right to describe the cluster.'];
+    return ['Moves need the permission to describe the cluster.'];
   }
   return [
     automatic ? ['Automatic balance ', badge(automatic.state, KINDS[automatic.state]), ` ${automatic.sentence} `] : null,

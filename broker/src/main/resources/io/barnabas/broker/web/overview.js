@@ -66,7 +66,7 @@ function summary(cluster, topics) {
     tile('Brokers', `${running} of ${cluster.brokers.length}`, running === cluster.brokers.length ? 'all running' : 'running', link(['brokers'])),
     tile('Topics', count(visible.length), `with ${counted(sum(visible, 'partitions'), 'partition')}`, link(['topics'])),
     tile('Records', count(sum(visible, 'records')), cluster.restricted ? 'in the topics that you may see' : `${bytes(sum(visible, 'sizeBytes'))} in the topics`, link(['topics'], {sort: '-Records'})),
-    cluster.restricted ? tile('Disk', '–', 'Sizes need the right to describe the cluster.', link(['brokers'])) : tile('Disk', bytes(sum(dirs, 'sizeBytes')), `${bytes(leastFree(dirs))} free on the fullest disk`, link(['brokers'])),
+    cluster.restricted ? tile('Disk', '–', 'Sizes need the permission to describe the cluster.', link(['brokers'])) : tile('Disk', bytes(sum(dirs, 'sizeBytes')), `${bytes(leastFree(dirs))} free on the fullest disk`, link(['brokers'])),
   ];
 }
 

@@ -31,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Brokers keep their records when their only controller comes back empty or from a backup (docs/recovery.md). */
+/** Brokers keep their records when their only controller comes back empty or from a backup (docs/guides/recover.md). */
 @Timeout(300)
 class LostMetadataIT {
     private static final int CONTROLLER = 1;

@@ -21,7 +21,7 @@ import static io.barnabas.broker.history.Nodes.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Two of three voters lose their volumes. The third keeps the metadata, and gives it to them (docs/recovery.md). */
+/** Two of three voters lose their volumes. The third keeps the metadata, and gives it to them (docs/guides/recover.md). */
 @Tag("slow")
 @Timeout(300)
 class LostVotersIT {
@@ -140,7 +140,7 @@ class LostVotersIT {
         nodes.start(1, 2);
         nodes.launch(SURVIVOR);
 
-        await("the refusal", () -> !log.lines("\"Lost metadata\" in docs/recovery.md")
+        await("the refusal", () -> !log.lines("\"Lost metadata\" in docs/guides/recover.md")
                 .isEmpty());
         for (int i = 0; i < 30; i++) {
             nodes.create("other" + i, 1);

@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What a cluster costs as it grows: creating topics, idling, writing, a broker that dies, and a rolling restart. The page
- * docs/performance.md has the figures, and the command that measures them again.
+ * docs/reference/performance.md has the figures, and the command that measures them again.
  */
 class GrowthSimulation {
     private static final int PARTITIONS_PER_TOPIC = 100;

@@ -60,7 +60,7 @@ class LoginBrowserIT {
             assertEquals("of orders", Files.readString(file));
 
             browser.click("Overview");
-            browser.awaitText("Sizes need the right to describe the cluster.");
+            browser.awaitText("Sizes need the permission to describe the cluster.");
             assertEquals(List.of(), browser.texts(".notice.bad"));
 
             browser.click("Log out");

@@ -97,7 +97,7 @@ class ChartPodsIT {
         pods.awaitReady(pod);
     }
 
-    /** The steps of docs/kubernetes.md. */
+    /** The steps of docs/guides/kubernetes.md. */
     private void removeLastPod() throws Exception {
         var remove = "cluster remove 3 --bootstrap-server " + SERVICE + ":9092 --yes";
         var emptied = pods.exec(0, ("barnabas " + remove).split(" ", -1));
@@ -257,7 +257,7 @@ class ChartPodsIT {
                 """);
     }
 
-    /** A certificate that signs itself, for the two names that docs/kubernetes.md asks for. */
+    /** A certificate that signs itself, for the two names that docs/guides/kubernetes.md asks for. */
     private void createCertificate() throws Exception {
         var own = SelfSigned.create(dir, "dns:" + SERVICE + ",dns:*.barnabas-nodes.shop.svc.cluster.local");
         tls.put("ca.crt", own.certificatePem());

@@ -194,7 +194,7 @@ final class ClientScenarios {
     }
 
     /**
-     * If both products advertise an API, the version ranges must be equal. docs/compatibility.md lists the APIs that
+     * If both products advertise an API, the version ranges must be equal. docs/reference/compatibility.md lists the APIs that
      * only one of them has.
      */
     static void apiRanges(Session session) {

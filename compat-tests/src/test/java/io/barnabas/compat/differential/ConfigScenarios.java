@@ -123,7 +123,7 @@ final class ConfigScenarios {
             List<String> lines = new ArrayList<>();
             result.configs().forEach(config -> {
                 if (request.includeDocumentation()) {
-                    // The documentation texts differ. Ours are in docs/configuration.md.
+                    // The documentation texts differ. Ours are in docs/reference/configuration.md.
                     config.setDocumentation("*");
                 }
                 lines.add("  " + config);

@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Differences that docs/compatibility.md lists. Each product must behave as the list says, so that an entry cannot
+ * Differences that docs/reference/compatibility.md lists. Each product must behave as the list says, so that an entry cannot
  * outlive its reason. All else goes into the transcript.
  */
 final class ListedDifferenceScenarios {

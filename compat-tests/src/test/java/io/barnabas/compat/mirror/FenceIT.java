@@ -99,7 +99,8 @@ class FenceIT extends Fenceable {
         var receipts = copied("slow");
         var member = member(source, "slow");
         try (member) {
-            assertRefuses(CUT_OVER + "slow --timeout 10", "members at the source: of-slow", "The fence is lifted.");
+            assertRefuses(
+                    CUT_OVER + "slow --timeout 10", "members at the source: of-slow", "The write block is lifted.");
         }
         assertAtSource(receipts);
     }
@@ -110,7 +111,7 @@ class FenceIT extends Fenceable {
         var member = member(source, "cancelled");
         try (member) {
             var cutOver = CompletableFuture.runAsync(
-                    () -> assertRefuses(CUT_OVER + "cancelled", "Another command has lifted the fence"));
+                    () -> assertRefuses(CUT_OVER + "cancelled", "Another command has lifted the write block"));
             Side.await("the fence is set", () -> acls(source, "cancelled").equals(fence("cancelled")));
 
             assertChangesNothing("mirror cancel --topics ", "cancelled");

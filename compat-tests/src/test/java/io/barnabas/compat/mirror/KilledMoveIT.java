@@ -187,7 +187,7 @@ class KilledMoveIT extends Fenceable {
             Side.await("the process is gone", () -> !process.isAlive());
         }
         var status = clusters.succeed("mirror status --topics sigkill");
-        assertTrue(status.out().contains("is fenced at the source, and has not moved"), status::toString);
+        assertTrue(status.out().contains("is write-blocked at the source, and has not moved"), status::toString);
 
         clusters.succeed(CUT_OVER + "sigkill");
         assertMoved(receipts);

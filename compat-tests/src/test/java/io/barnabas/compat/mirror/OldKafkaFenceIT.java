@@ -97,7 +97,7 @@ class OldKafkaFenceIT {
 
             clusters.succeed("mirror cancel --yes --topics " + topic);
             var refused = cutOver.get();
-            assertTrue(refused.err().contains("Another command has lifted the fence"), refused::toString);
+            assertTrue(refused.err().contains("Another command has lifted the write block"), refused::toString);
         }
         assertEquals(before, acls(source));
         assertInstanceOf(PolicyViolationException.class, receipts.refusalOf(target));

@@ -44,7 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A local cluster goes from one node to three, to five and back to three, by the commands of docs/cluster.md. Commands,
+ * A local cluster goes from one node to three, to five and back to three, by the commands of docs/guides/cluster.md. Commands,
  * a broker and the active controller are killed while replicas move. Idempotent and transactional producers write all
  * the time: they get no error, and nothing is lost or doubled.
  */

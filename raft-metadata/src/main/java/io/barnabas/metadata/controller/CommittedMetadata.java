@@ -63,7 +63,7 @@ public final class CommittedMetadata {
         if (!next.history().contains(image.history().position())) {
             throw new MetadataException("A controller has sent metadata with another history: it does not contain "
                     + image.history().position() + ", which this node has. No records were deleted. See \"Lost"
-                    + " metadata\" in docs/recovery.md.");
+                    + " metadata\" in docs/guides/recover.md.");
         }
         recent.restart(next.index());
         publish(MetadataChange.between(image, next));

@@ -55,8 +55,9 @@ final class MirrorRefusals {
     }
 
     static String fenced(MirroredTopic topic, String what) {
-        return "Topic " + topic.name() + " cannot " + what + " while a fence keeps its producers from the source. Run"
-                + " `barnabas mirror " + commandThatLifts(topic) + "` first.";
+        return "Topic " + topic.name() + " cannot " + what
+                + " while a write block keeps its producers from the source. Run" + " `barnabas mirror "
+                + commandThatLifts(topic) + "` first.";
     }
 
     static String commandThatLifts(MirroredTopic topic) {

@@ -33,7 +33,7 @@ final class MirrorStates {
     static void setFence(MirrorChange change, MirroredTopic topic) {
         requireNotLifting(topic);
         if (topic.fence() == MirrorFence.NONE && !topic.isMirrored()) {
-            throw notNow(topic, "be fenced at the source");
+            throw notNow(topic, "be write-blocked at the source");
         }
         change.mirror().put(topic.withFence(MirrorFence.SET));
     }
@@ -50,7 +50,7 @@ final class MirrorStates {
 
     static void fenceLifted(MirrorChange change, MirroredTopic topic) {
         if (topic.fence() == MirrorFence.SET) {
-            throw notNow("Topic " + topic.name() + " has been fenced again meanwhile.");
+            throw notNow("Topic " + topic.name() + " has been write-blocked again meanwhile.");
         }
         change.mirror().put(topic.withFence(MirrorFence.NONE));
     }
@@ -126,7 +126,7 @@ final class MirrorStates {
     /** A command may remove the ACL at any moment, and producers would then write to both clusters. */
     private static void requireNotLifting(MirroredTopic topic) {
         if (topic.fence() == MirrorFence.LIFTING) {
-            throw notNow("The fence of topic " + topic.name() + " is being lifted. Run `barnabas mirror "
+            throw notNow("The write block of topic " + topic.name() + " is being lifted. Run `barnabas mirror "
                     + MirrorRefusals.commandThatLifts(topic) + "` to complete that.");
         }
     }

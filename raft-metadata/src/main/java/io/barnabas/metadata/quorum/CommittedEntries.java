@@ -24,7 +24,7 @@ record CommittedEntries(FileRaftLog log, LongSupplier committedIndex, LongSuppli
             if (own != 0 && own != theirs) {
                 throw new ForeignQuorumException("the leader lacks metadata that this node has committed, so it was"
                         + " restored from a backup. This node keeps its files. See \"Lost metadata\" in"
-                        + " docs/recovery.md.");
+                        + " docs/guides/recover.md.");
             }
         }
     }

@@ -96,7 +96,7 @@ final class NewVoter {
                     "This node started without metadata and does not vote for {} until it has caught up with an active"
                             + " controller. If none becomes active because most controllers have lost their volumes, delete"
                             + " {} while this node runs. Metadata that only those volumes had is then gone. See \"Most"
-                            + " controllers are lost\" in docs/recovery.md",
+                            + " controllers are lost\" in docs/guides/recover.md",
                     request.getServerId(),
                     file);
         }

@@ -138,7 +138,7 @@ class MirrorsDeciderTest {
         bench.refuse(bench.request(MOVE, "t").forced(true), POLICY_VIOLATION, "mirror cancel");
         bench.refuse(bench.request(SET_FENCE, "t"), POLICY_VIOLATION, "mirror cancel");
         bench.succeed("t", FENCE_LIFTED, SET_FENCE);
-        bench.refuse(bench.request(FENCE_LIFTED, "t"), POLICY_VIOLATION, "fenced again");
+        bench.refuse(bench.request(FENCE_LIFTED, "t"), POLICY_VIOLATION, "write-blocked again");
         bench.succeed("t", MOVE);
         bench.refuse(bench.request(LIFT_FENCE, "t"), POLICY_VIOLATION, "it has moved here");
     }
@@ -238,7 +238,7 @@ class MirrorsDeciderTest {
     @Test
     void notesChangeTogetherWithTheActionOrNotAtAll() {
         bench.succeed(bench.request(SET_FENCE, "t").notes(List.of(note("a", "1"), note("b", ""))));
-        bench.refuse(bench.request(DETACH, "t").notes(List.of(note("a", "2"))), POLICY_VIOLATION, "fence");
+        bench.refuse(bench.request(DETACH, "t").notes(List.of(note("a", "2"))), POLICY_VIOLATION, "write block");
         bench.succeed(request(NOTE).notes(List.of(note("a", null), note("c", null))));
         assertEquals(Map.of("b", ""), bench.mirror().notes());
     }

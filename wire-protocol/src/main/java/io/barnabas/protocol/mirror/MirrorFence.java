@@ -29,6 +29,7 @@ public enum MirrorFence {
                 return known;
             }
         }
-        throw new ApiException(ErrorCode.INVALID_REQUEST, "There is no state of a fence with the code " + code + ".");
+        throw new ApiException(
+                ErrorCode.INVALID_REQUEST, "There is no state of a write block with the code " + code + ".");
     }
 }

@@ -68,9 +68,9 @@ final class MirrorLines {
         if (known != null && known.fence() != topic.fence()) {
             news.add(
                     switch (topic.fence()) {
-                        case SET -> "producers are being fenced at the source";
-                        case LIFTING -> "the fence at the source is being lifted";
-                        case NONE -> "the fence at the source is lifted";
+                        case SET -> "writes are being blocked at the source";
+                        case LIFTING -> "the write block at the source is being lifted";
+                        case NONE -> "the write block at the source is lifted";
                     });
         }
         return news;

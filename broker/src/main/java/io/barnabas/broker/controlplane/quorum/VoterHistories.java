@@ -46,7 +46,7 @@ public final class VoterHistories {
         if (own.contradicts(theirs)) {
             return "the metadata of node " + nodeId + " has another history than that of this node. One of them was"
                     + " formatted again or restored from a backup. Both keep their files. Give the wrong one its newest"
-                    + " volume back, or an empty one: see \"Lost metadata\" in docs/recovery.md.";
+                    + " volume back, or an empty one: see \"Lost metadata\" in docs/guides/recover.md.";
         }
         return own.position().index() == 0 ? objectionToNewCluster(nodeId, theirs) : null;
     }
@@ -62,6 +62,6 @@ public final class VoterHistories {
         }
         return "node " + nodeId + " and this node have no metadata, but node " + last.nodeId + " has. They do not start"
                 + " a new cluster. If no controller becomes active, see \"Most controllers are lost\" in"
-                + " docs/recovery.md.";
+                + " docs/guides/recover.md.";
     }
 }

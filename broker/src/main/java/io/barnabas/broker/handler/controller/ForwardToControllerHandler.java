@@ -64,7 +64,7 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
                     refusal(
                             new ApiException(
                                     ErrorCode.NOT_CONTROLLER,
-                                    "The active controller lacks metadata that this node has. If this lasts, see \"Lost metadata\" in docs/recovery.md.")));
+                                    "The active controller lacks metadata that this node has. If this lasts, see \"Lost metadata\" in docs/guides/recover.md.")));
         }
         short version = envelope.requestApiVersion();
         var api = ApiKey.of(envelope.requestApiKey())

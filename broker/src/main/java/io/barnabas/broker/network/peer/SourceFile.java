@@ -47,7 +47,7 @@ final class SourceFile {
             var settings = SecuritySettings.of(values);
             requireServers(settings, access);
             if (settings.text("security.protocol").orElse("PLAINTEXT").equalsIgnoreCase("PLAINTEXT")) {
-                throw new SettingsException("The source needs TLS or a login. Set security.protocol to SSL,"
+                throw new SettingsException("The source needs TLS or authentication. Set security.protocol to SSL,"
                         + " SASL_SSL or SASL_PLAINTEXT.");
             }
             return new SourceFile(path, values);
@@ -60,8 +60,9 @@ final class SourceFile {
         try {
             return access.clientFile()
                     .get()
-                    .orElseThrow(() -> new SettingsException("it needs TLS or a login, and this broker has no client"
-                            + " file for it. Put one on each broker, and set " + KEY + " to its path."))
+                    .orElseThrow(
+                            () -> new SettingsException("it needs TLS or authentication, and this broker has no client"
+                                    + " file for it. Put one on each broker, and set " + KEY + " to its path."))
                     .toAbsolutePath();
         } catch (InvalidPathException e) {
             throw new SettingsException(KEY + " is not the path of a file.", e);

@@ -32,7 +32,8 @@ final class AuditLog {
 
     AuditLog(Telemetry telemetry, Clock clock) {
         refusals = telemetry.counter(
-                "barnabas_authorization_refusals_total", "How often a client lacked a right that its request needed");
+                "barnabas_authorization_refusals_total",
+                "How often a client lacked a permission that its request needed");
         budget = new LineBudget(clock::nanoTime);
         Logging.copyToFile(NAME, "kafka-authorizer.log");
     }

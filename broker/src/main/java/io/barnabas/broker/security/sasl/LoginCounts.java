@@ -24,13 +24,14 @@ public record LoginCounts(
                 expired::sum,
                 labels);
         return new LoginCounts(
-                telemetry.counter(PREFIX + "successful_authentication_total", "Successful logins", labels),
-                telemetry.counter(PREFIX + "failed_authentication_total", "Failed logins and TLS handshakes", labels),
+                telemetry.counter(PREFIX + "successful_authentication_total", "Successful authentications", labels),
+                telemetry.counter(
+                        PREFIX + "failed_authentication_total", "Failed authentications and TLS handshakes", labels),
                 telemetry.counter(PREFIX + "successful_reauthentication_total", "Sessions that were renewed", labels),
                 telemetry.counter(PREFIX + "failed_reauthentication_total", "Failed renewals of sessions", labels),
                 telemetry.counter(
                         PREFIX + "successful_authentication_no_reauth_total",
-                        "Successful logins of clients that are too old to renew a session",
+                        "Successful authentications of clients that are too old to renew a session",
                         labels),
                 expired,
                 telemetry.counter(

@@ -53,7 +53,7 @@ class MirrorLinesTest {
         assertEquals(List.of(), MirrorLines.warnings(sync));
         var fenced = A.withFence(MirrorFence.SET);
         assertEquals(
-                List.of("Topic a: producers are being fenced at the source"),
+                List.of("Topic a: writes are being blocked at the source"),
                 MirrorLines.lines(change(mirror -> mirror.put(fenced))));
         assertEquals(
                 List.of("Topic a: moved here"),

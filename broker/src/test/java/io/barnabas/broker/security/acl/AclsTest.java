@@ -184,7 +184,7 @@ class AclsTest {
         return telemetry
                 .counter(
                         "barnabas_authorization_refusals_total",
-                        "How often a client lacked a right that its request needed")
+                        "How often a client lacked a permission that its request needed")
                 .sum();
     }
 

@@ -28,7 +28,7 @@ import io.barnabas.storage.segment.SegmentNames;
 final class AdoptionObstacles {
     private static final String ONLY_SINGLE_NODES =
             " Only a cluster of one node can be taken over, whose process.roles are broker,controller. To move a larger"
-                    + " one, start a new cluster and copy the topics with \"barnabas mirror\" (docs/migration.md).";
+                    + " one, start a new cluster and copy the topics with \"barnabas mirror\" (docs/guides/migrate.md).";
 
     private final BrokerConfig config;
     private final StoppedNode node;

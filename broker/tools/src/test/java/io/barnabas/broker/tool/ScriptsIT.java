@@ -327,7 +327,7 @@ class ScriptsIT {
             assertTrue(
                     started.text()
                             .matches("(?s).*Clients connect to (127\\.0\\.0\\.1:\\d+,?){3}\n"
-                                    + "The web page is at http://127\\.0\\.0\\.1:\\d+\n"),
+                                    + "The web UI is at http://127\\.0\\.0\\.1:\\d+\n"),
                     started::text);
             assertEquals(0, run(data, barnabas, "cluster", "kill", "2").code());
             var withoutOne = run(data, barnabas, "cluster", "status");

@@ -122,7 +122,7 @@ class SecurityManualIT {
             printed.append(type(hasKcat ? commands : commands.replaceAll("kcat .*", "cat >/dev/null")));
         }
         assertTrue(printed.toString().contains(hasKcat ? "\nfirst\nsecond\n" : "\nfirst\n"), printed::toString);
-        assertTrue(printed.toString().contains("The web page is at https://"), printed::toString);
+        assertTrue(printed.toString().contains("The web UI is at https://"), printed::toString);
         secretsAreOnlyInPrivateFiles(printed.toString());
 
         var stranger = type("""

@@ -42,7 +42,7 @@ public final class AclWords {
                     .distinct()
                     .toList();
             if (named.isEmpty()) {
-                throw new IllegalArgumentException("A " + operations + " has no rights on " + word + ".");
+                throw new IllegalArgumentException("A " + operations + " has no permissions on " + word + ".");
             }
             named.forEach(operation -> acls.add(new Acl(resource, principal, from, operation, permission)));
         }

@@ -97,7 +97,7 @@ public final class Planner {
                             .filter(fuller -> tally.total(fuller) >= tally.total(broker) + 2)
                             .flatMap(fuller -> replicas.computeIfAbsent(fuller, cluster::replicasOn).stream())
                             .anyMatch(replica -> replica.lacksOnlyRoomOn(broker))) {
-                cluster.cannot(broker, "Its disk has no room for its share of the replicas.");
+                cluster.cannot(broker, "Its disk has no room for more replicas.");
             }
         }
     }

@@ -23,7 +23,7 @@ final class Resizing {
             cluster.cannot(partition, lack.get());
             return;
         }
-        partition.because((wanted > present ? "Raises" : "Lowers") + " the number of replicas to " + wanted + ".");
+        partition.because((wanted > present ? "Raises" : "Lowers") + " the replication factor to " + wanted + ".");
         for (int count = present; count > wanted; count--) {
             Replica replica = Collections.min(partition.replicas(), leastUsefulFirst(cluster, partition));
             cluster.replicas.remove(replica);

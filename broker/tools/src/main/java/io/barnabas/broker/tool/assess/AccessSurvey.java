@@ -77,7 +77,7 @@ final class AccessSurvey {
 
     private void withAuthorizer(boolean mayAlter) {
         report.add(Section.UNSEEN, "Topics that this user may not describe. They would not be copied.");
-        report.add(Section.UNSEEN, "Rights that a vendor keeps outside the ACLs, such as IAM policies and roles.");
+        report.add(Section.UNSEEN, "Permissions that a vendor keeps outside the ACLs, such as IAM policies and roles.");
         if (mayAlter) {
             report.figure("canFence", true);
             report.add(
@@ -137,7 +137,7 @@ final class AccessSurvey {
                 .filter(users::contains)
                 .ifPresent(own -> report.add(
                         Section.DIFFERENCES,
-                        "The source's user " + own + " needs a login and rights in the new cluster only if"
+                        "The source's user " + own + " needs credentials and permissions in the new cluster only if"
                                 + " applications or administrators use it too."));
     }
 }

@@ -15,7 +15,7 @@ public final class Report {
     enum Section {
         CONTENTS("contents", "What is there"),
         DIFFERENCES("differences", "What would be different"),
-        RIGHTS("missingRights", "Rights that this user lacks"),
+        RIGHTS("missingRights", "Permissions that this user lacks"),
         UNSEEN("unseen", "What could not be seen"),
         OBSTACLES("obstacles", "What prevents a move");
 

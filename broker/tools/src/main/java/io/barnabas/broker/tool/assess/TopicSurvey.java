@@ -138,7 +138,7 @@ final class TopicSurvey {
         report.add(Section.RIGHTS, "DESCRIBE_CONFIGS on these topics, to copy their configs", withHiddenConfigs);
         var all = new TreeSet<>(unreadable);
         all.addAll(withHiddenConfigs);
-        report.add(Section.OBSTACLES, "This user lacks a right without which these topics cannot be copied", all);
+        report.add(Section.OBSTACLES, "This user lacks a permission without which these topics cannot be copied", all);
     }
 
     private void checkConfigs(Collection<DescribeConfigsResult> described) {

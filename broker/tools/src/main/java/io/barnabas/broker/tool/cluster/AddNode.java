@@ -151,7 +151,7 @@ final class AddNode {
             steps.add("format its directory");
         }
         if (!exists && new SecureCluster(cluster).hasAuthority()) {
-            steps.add("give it a certificate and the rights of a node");
+            steps.add("give it a certificate and the permissions of a node");
         }
         if (raisesDefaults) {
             steps.add("set " + REPLICAS + " replicas for new topics in the files of all nodes");
@@ -164,10 +164,10 @@ final class AddNode {
     private static String whyNoVote(boolean isFixed, boolean isController) {
         if (isFixed) {
             return ", because controller.quorum.voters fixes the voters of this cluster. It works as a broker."
-                    + " docs/cluster.md says how to change the voters.";
+                    + " docs/reference/clusters.md says how to change the voters.";
         }
         return isController
-                ? " yet, because an even number of voters outlasts no more failures. It gets one with the next node."
+                ? " yet, because a quorum should have an odd number of voters. It gets one with the next node."
                 : ", because " + LocalVoters.MOST + " voters are enough.";
     }
 
@@ -218,6 +218,6 @@ final class AddNode {
                     + "\" lets acks=all wait for two.");
             report.note("New topics get 3 replicas when the other nodes have been restarted, one after the other.");
         }
-        report.note("\"barnabas cluster balance\" gives it a share of the existing partitions.");
+        report.note("\"barnabas cluster balance\" moves existing partitions to it.");
     }
 }

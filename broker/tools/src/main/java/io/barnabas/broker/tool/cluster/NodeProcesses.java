@@ -117,7 +117,7 @@ final class NodeProcesses {
                 .findFirst()
                 .map(AdminListener::parse)
                 .ifPresent(page -> call.out()
-                        .println("The web page is at " + page.url(page.address().port())));
+                        .println("The web UI is at " + page.url(page.address().port())));
         return 0;
     }
 

@@ -213,7 +213,7 @@ record SecureCluster(LocalCluster cluster) {
 
                     kcat -F %s -L
 
-                The web page asks for the user and the password in these files. Its certificate is signed by %s.
+                The web UI asks for the user and the password in these files. Its certificate is signed by %s.
                 """, ADMIN, export, NodeProcesses.shellWord(librdkafkaFile()), authorityFile());
     }
 }

@@ -59,7 +59,7 @@ final class StartAndStop {
             }
             if (isSecure && !SecureCluster.exists(cluster)) {
                 throw new Refusal("The cluster in " + cluster.home() + " was created without " + SECURE
-                        + ". Secure it as docs/security.md describes, or choose another --data.");
+                        + ". Secure it as docs/guides/secure-running.md describes, or choose another --data.");
             }
             return false;
         }

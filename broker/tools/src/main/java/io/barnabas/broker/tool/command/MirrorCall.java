@@ -169,7 +169,7 @@ final class MirrorCall implements AutoCloseable {
         if (migration != null && migration.isSourceSecured() && !isSourceSecured() && !call.has(FROM)) {
             throw new ApiException(
                     ErrorCode.INVALID_CONFIG,
-                    "The source needs TLS or a login. Name its client file with --" + FROM_CONFIG + " or $"
+                    "The source needs TLS or authentication. Name its client file with --" + FROM_CONFIG + " or $"
                             + FROM_CONFIG_VARIABLE + ".");
         }
         if (sourceSecurity == null) {

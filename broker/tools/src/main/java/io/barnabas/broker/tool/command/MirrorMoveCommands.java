@@ -115,7 +115,7 @@ final class MirrorMoveCommands {
             return call.has(FORCE) ? Writers.LOST : Writers.STOPPED;
         }
         if (!call.values(FENCE).equals(List.of("acl"))) {
-            throw new IllegalArgumentException("The only kind of fence is \"acl\".");
+            throw new IllegalArgumentException("The only value of --fence is \"acl\".");
         }
         return Writers.FENCED;
     }

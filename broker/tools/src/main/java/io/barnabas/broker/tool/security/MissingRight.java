@@ -100,7 +100,7 @@ public final class MissingRight {
     }
 
     private static Optional<String> sentence(String right) {
-        return Optional.of("Your user lacks a right: this needs " + right
+        return Optional.of("Your user lacks a permission: this needs " + right
                 + ". An administrator can grant it with \"barnabas acl allow\", unless an ACL denies it.");
     }
 }

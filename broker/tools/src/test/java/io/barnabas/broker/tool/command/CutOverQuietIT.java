@@ -45,7 +45,7 @@ class CutOverQuietIT extends OnMirrorPair {
         assertEquals(
                 List.of(
                         "Moved 1 topic (fenced) here, " + writer.quietMs + " ms after the source had become quiet.",
-                        "The fence has refused writes for " + writer.fencedMs + " ms so far."),
+                        "The write block has refused writes for " + writer.fencedMs + " ms so far."),
                 writer.lines.subList(0, 2));
         assertTrue(writer.fencedMs > writer.quietMs, writer.lines::toString);
     }
@@ -110,7 +110,7 @@ class CutOverQuietIT extends OnMirrorPair {
         @Override
         public void say(String sentence) {
             isLastWriteDue |= sentence.contains("Stop the applications");
-            awaitsFence |= sentence.contains("Fencing the producers");
+            awaitsFence |= sentence.contains("Blocking writes");
         }
 
         @Override

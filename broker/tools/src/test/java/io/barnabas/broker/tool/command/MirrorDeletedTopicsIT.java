@@ -43,6 +43,6 @@ class MirrorDeletedTopicsIT extends OnMirrorPair {
             target.shows("mirror status --json", "\"records\":2,");
         }
         // The fence is still at the source, so it must still be known here.
-        target.shows("mirror status", "store is fenced at the source");
+        target.shows("mirror status", "store is write-blocked at the source");
     }
 }

@@ -20,7 +20,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("slow")
 class MirrorOwnUserIT {
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
-    private static final String OWN = "Not copied for the source's user mirror: its ACLs on the cluster and its login";
+    private static final String OWN =
+            "Not copied for the source's user mirror: its ACLs on the cluster and its password";
 
     @Test
     void isSetApartFromTheUsersThatMustMove(@TempDir Path folder) throws Exception {
@@ -55,7 +56,8 @@ class MirrorOwnUserIT {
             pair.source.done("acl allow mirror describe,describe-configs cluster");
             pair.source.shows("acl list", "describe-configs +cluster");
 
-            var report = pair.target.shows("assess --measure 0" + from, "user mirror needs a login and rights");
+            var report =
+                    pair.target.shows("assess --measure 0" + from, "user mirror needs credentials and permissions");
             assertFalse(report.out().contains("--passwords"), report::toString);
             assertTrue(report.out().contains("Grant it ALTER on the cluster, or stop the writers"), report::toString);
 
@@ -80,7 +82,7 @@ class MirrorOwnUserIT {
         }
     }
 
-    /** Runs the commands with which docs/migration.md removes the ACLs of this user. */
+    /** Runs the commands with which docs/reference/migration.md removes the ACLs of this user. */
     private static void removeItsRights(End end) {
         end.shows("acl list mirror", "topic:\\*");
         end.done("acl remove mirror read,write,describe-configs topic:*");

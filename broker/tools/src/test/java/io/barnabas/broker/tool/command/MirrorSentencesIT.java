@@ -70,7 +70,7 @@ class MirrorSentencesIT extends OnMirrorPair {
                     "mirror cut-over --fence acl --topics busy --yes --server " + target.servers(),
                     Running.PATIENCE,
                     () -> source.shows("acl list", "(?i:deny)"));
-            assertTrue(text.contains("The fence is lifted. Applications can go on at the source."), text);
+            assertTrue(text.contains("The write block is lifted. Applications can go on at the source."), text);
             assertFalse(text.contains(CUT_SHORT), text);
         }
     }

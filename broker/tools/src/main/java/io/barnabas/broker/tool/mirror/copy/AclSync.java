@@ -98,7 +98,7 @@ final class AclSync {
         } catch (ApiException e) {
             if (e.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
                 report.warnings()
-                        .add("ACLs are not copied: the source's user needs the right DESCRIBE on the cluster.");
+                        .add("ACLs are not copied: the source's user needs the permission DESCRIBE on the cluster.");
             } else if (e.error() != ErrorCode.SECURITY_DISABLED && e.error() != ErrorCode.UNSUPPORTED_VERSION) {
                 throw e;
             }
@@ -146,7 +146,7 @@ final class AclSync {
             report.warnings()
                     .add("The source's ACLs on the resource \"cluster\" are not copied yet: " + Words.some(waiting)
                             + ". There is no such ACL here, and the first one can lock out all whom it does not name,"
-                            + " except super users. Give your administrators and brokers their rights first, as in"
+                            + " except super users. Give your administrators and brokers their permissions first, as in"
                             + " \"barnabas acl allow USER all cluster\". The next sync then copies these.");
         }
     }

@@ -38,7 +38,7 @@ public final class Finish {
         }
         var halfway = names(state, topic -> isFenced(topic) && topic.state() != MirrorTopicState.MOVED.code());
         if (!halfway.isEmpty()) {
-            throw Words.refusal("These topics are still fenced at the source: " + Words.some(halfway)
+            throw Words.refusal("These topics are still write-blocked at the source: " + Words.some(halfway)
                     + ". Run \"barnabas mirror back\" to its end first.");
         }
         var returned = names(state, topic -> topic.state() == MirrorTopicState.RETURNED.code());

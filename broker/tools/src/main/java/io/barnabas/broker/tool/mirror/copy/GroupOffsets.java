@@ -182,8 +182,9 @@ public final class GroupOffsets {
                     + " cut-over does not wait for their members: " + Words.some(refused) + ".");
         }
         if (SourceGroups.mayHideGroups(source)) {
-            sentences.add("The source's user lacks the right DESCRIBE on the cluster, so the groups that it may not"
-                    + " describe are left out unnoticed.");
+            sentences.add(
+                    "The source's user lacks the permission DESCRIBE on the cluster, so the groups that it may not"
+                            + " describe are left out unnoticed.");
         }
         return sentences;
     }

@@ -73,7 +73,7 @@ final class NewCopies {
     static String unreadable(DescribeConfigsResult described) {
         return "The configs of " + described.resourceName() + " cannot be read at the source: "
                 + (described.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()
-                        ? "its user needs the right DESCRIBE_CONFIGS on the topic."
+                        ? "its user needs the permission DESCRIBE_CONFIGS on the topic."
                         : Words.reason(described.errorCode(), described.errorMessage()));
     }
 

@@ -87,7 +87,7 @@ final class QuotaSync {
         } catch (ApiException e) {
             if (e.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
                 report.warnings()
-                        .add("Quotas are not copied: the source's user needs the right"
+                        .add("Quotas are not copied: the source's user needs the permission"
                                 + " DESCRIBE_CONFIGS on the cluster.");
             } else if (e.error() != ErrorCode.UNSUPPORTED_VERSION) {
                 throw e;

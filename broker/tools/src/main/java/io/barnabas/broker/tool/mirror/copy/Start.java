@@ -66,9 +66,11 @@ public final class Start {
         }
         if (!confirmed && options.secured() && !new TargetSettings(migration.target()).isSetEverywhere(CLIENT_FILE)) {
             report.warnings()
-                    .add("The source needs TLS or a login, so each broker here needs a client file for it, too. Put one"
-                            + " on each broker, and name it with \"barnabas config set broker default " + CLIENT_FILE
-                            + "=PATH\".");
+                    .add(
+                            "The source needs TLS or authentication, so each broker here needs a client file for it, too. Put one"
+                                    + " on each broker, and name it with \"barnabas config set broker default "
+                                    + CLIENT_FILE
+                                    + "=PATH\".");
         }
         if (confirmed) {
             migration.alter(request);

@@ -140,7 +140,7 @@ final class StatusReport {
         }
         if (topic.fence() != MirrorFence.NONE.code() && Sync.isMirrored(topic)) {
             remarks.add(topic.name()
-                    + " is fenced at the source, and has not moved. Unless a cut-over runs, repeat it,"
+                    + " is write-blocked at the source, and has not moved. Unless a cut-over runs, repeat it,"
                     + " or run \"barnabas mirror cancel\".");
         }
         if (topic.forced()) {

@@ -85,7 +85,7 @@ final class UserSync {
             report.warnings().add("These users were here before, and keep their passwords: " + Words.some(kept) + ".");
         }
         if (own.isPresent() && missing.remove(own.get())) {
-            report.skipForOwnUser(own.get(), "its login");
+            report.skipForOwnUser(own.get(), "its password");
         }
         if (!missing.isEmpty()) {
             report.warnings()
@@ -101,7 +101,8 @@ final class UserSync {
         } catch (ApiException e) {
             if (e.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
                 report.warnings()
-                        .add("SCRAM users are not copied: the source's user needs the right DESCRIBE on the cluster.");
+                        .add(
+                                "SCRAM users are not copied: the source's user needs the permission DESCRIBE on the cluster.");
                 return Optional.empty();
             } else if (e.error() == ErrorCode.UNSUPPORTED_VERSION) {
                 return Optional.of(Map.of());

@@ -38,7 +38,7 @@ public final class Back {
                 .in(MirrorTopicState.MOVED, MirrorTopicState.CLOSED, MirrorTopicState.RETURNED);
         if (all.isEmpty()) {
             throw Words.refusal("None of these topics has moved, so their applications can go on at the source."
-                    + " \"barnabas mirror cancel\" lifts a fence.");
+                    + " \"barnabas mirror cancel\" lifts a write block.");
         }
         var names = all.in(MirrorTopicState.MOVED, MirrorTopicState.CLOSED).names();
         if (!confirmed) {
@@ -69,7 +69,7 @@ public final class Back {
         var lines = names.isEmpty()
                 ? List.of("The topics are back at the source already.")
                 : List.of(
-                        "This would close " + Words.topics(names) + " here, lift the fence, and write "
+                        "This would close " + Words.topics(names) + " here, lift the write block, and write "
                                 + Words.count(records, "new record") + " and the offsets of groups to the source.",
                         "Nothing was changed. Stop the applications, and add --yes to do it.");
         migration.output().result(json, lines);
@@ -109,7 +109,7 @@ public final class Back {
                 changes.send(MirrorAction.REOPEN, untouched.in(MirrorTopicState.CLOSED), turn, (request, topic) -> {});
                 return untouched.topics().size() == topics.topics().size()
                         ? "The source is unchanged, and applications can go on here."
-                        : "Some topics are on their way back, and stay closed here. Their fence may be gone.";
+                        : "Some topics are on their way back, and stay closed here. Their write block may be gone.";
             });
         } catch (ApiException e) {
             return "The topics may be closed here; run the command again. " + e.getMessage();
@@ -117,10 +117,10 @@ public final class Back {
     }
 
     private void complete(Set<String> names, Waiting waiting) {
-        var fence = "The fence at the source may be gone.";
+        var fence = "The write block at the source may be gone.";
         try {
             waiting.until(() -> new Fence(migration).requireLifted(look(names).names()));
-            fence = "Any fence at the source is gone, so producers can write there.";
+            fence = "Any write block at the source is gone, so producers can write there.";
             var timestamps = waiting.get(() -> returning.newTimestamps(underWay(names)));
             waiting.until(() -> {
                 long turn = changes.nextTurn();

@@ -87,11 +87,11 @@ final class BackRights {
     private static Optional<String> verdict(List<String> missing, List<String> unsure) {
         var warning = Optional.of(String.join("; ", unsure))
                 .filter(rights -> !rights.isEmpty())
-                .map(rights -> "The command cannot tell whether the source's user has these rights"
-                        + " once the fence is gone: " + rights + ". Without them, it fails after it has lifted"
-                        + " the fence.");
+                .map(rights -> "The command cannot tell whether the source's user has these permissions"
+                        + " once the write block is gone: " + rights + ". Without them, it fails after it has lifted"
+                        + " the write block.");
         if (!missing.isEmpty()) {
-            throw Words.refusal("The source's user lacks these rights: "
+            throw Words.refusal("The source's user lacks these permissions: "
                     + String.join("; ", missing) + "."
                     + warning.map(text -> " " + text).orElse(""));
         }

@@ -41,7 +41,7 @@ public final class Cancel {
                     .result(
                             Map.of("wouldLift", names),
                             List.of(
-                                    "This would lift the fence of " + fenced.words() + " at the source.",
+                                    "This would lift the write block of " + fenced.words() + " at the source.",
                                     "Nothing was changed. Add --yes to do it."));
             return;
         }
@@ -54,8 +54,8 @@ public final class Cancel {
                         Map.of(confirmed ? "lifted" : "wouldLift", names),
                         List.of(
                                 fenced.isEmpty()
-                                        ? "No topic that is still mirrored has a fence."
-                                        : "Lifted the fence of " + fenced.words()
+                                        ? "No topic that is still mirrored has a write block."
+                                        : "Lifted the write block of " + fenced.words()
                                                 + ". Applications can go on at the source."));
     }
 

@@ -165,7 +165,7 @@ public final class CutOver {
             new Preparation(migration, waiting, look).run(options.topics(), proof);
             output.say(
                     options.writers() == Writers.FENCED
-                            ? "The copy is ready. Fencing the producers at the source; stop the applications now."
+                            ? "The copy is ready. Blocking writes at the source; stop the applications now."
                             : "The copy is ready. Stop the applications now.");
             waiting.until(pause::attempt);
         } catch (ApiException e) {
@@ -205,7 +205,7 @@ public final class CutOver {
                 .orElse("");
         var lines = new ArrayList<String>();
         lines.add(hadMoved ? "Moved already: " + moved.words() + "." : "Moved " + moved.words() + " here" + when + ".");
-        fencedMs.ifPresent(ms -> lines.add("The fence has refused writes for " + ms + " ms so far."));
+        fencedMs.ifPresent(ms -> lines.add("The write block has refused writes for " + ms + " ms so far."));
         lines.add("Start the applications with the address of this cluster.");
         output.result(json, lines);
     }

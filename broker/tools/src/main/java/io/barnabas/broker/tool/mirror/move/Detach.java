@@ -60,7 +60,7 @@ public final class Detach {
         var mirrored = chosen.in(MirrorTopicState.COPYING, MirrorTopicState.STOPPED);
         var fenced = mirrored.with(MirrorFence.SET, MirrorFence.LIFTING);
         if (!fenced.isEmpty()) {
-            throw Words.refusal("A cut-over has fenced " + fenced.words()
+            throw Words.refusal("A cut-over has blocked writes to " + fenced.words()
                     + " at the source. Complete it, or run \"barnabas mirror cancel --yes\".");
         }
         return mirrored;

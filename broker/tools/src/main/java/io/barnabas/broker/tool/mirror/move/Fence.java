@@ -59,7 +59,7 @@ final class Fence {
     void requireNotCancelled(Chosen topics) {
         var lifted = topics.with(MirrorFence.NONE, MirrorFence.LIFTING).where(topic -> seen.containsKey(topic.name()));
         if (!lifted.isEmpty()) {
-            throw Words.refusal("Another command has lifted the fence of " + lifted.words() + ".");
+            throw Words.refusal("Another command has lifted the write block of " + lifted.words() + ".");
         }
     }
 
@@ -69,7 +69,7 @@ final class Fence {
         var topics = look(names);
         var notes = new TreeMap<>(topics.state().notes());
         if (!topics.with(MirrorFence.LIFTING).isEmpty() || topics.topics().size() < names.size()) {
-            throw Waiting.notYet("Another command changes the fence.");
+            throw Waiting.notYet("Another command changes the write block.");
         }
         var unfenced = topics.with(MirrorFence.NONE);
         isOfThisCommand |= unfenced.names().equals(names);

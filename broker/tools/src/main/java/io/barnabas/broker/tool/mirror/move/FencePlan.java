@@ -34,7 +34,7 @@ final class FencePlan {
     Map<String, String> notes(Collection<String> topics) {
         var existing = new SourceAcls(source).all();
         if (Rights.onCluster(source).lacks(Operation.ALTER)) {
-            throw Words.refusal("To set a fence, the source's user needs the right ALTER on the cluster."
+            throw Words.refusal("To set a write block, the source's user needs the permission ALTER on the cluster."
                     + " Without it, use --writers-stopped.");
         }
         var patterns = existing.stream().map(Acl::resource).distinct().toList();
@@ -66,7 +66,8 @@ final class FencePlan {
                 .map(value -> Boolean.parseBoolean(value.strip()))
                 .or(() -> operatorsWord)
                 .orElseThrow(() -> Words.refusal("The source has no ACL for " + Words.topics(bare) + ", and hides its "
-                        + "value of " + ALLOW_EVERYONE + ". If it is true, the fence would lock out the readers too,"
+                        + "value of " + ALLOW_EVERYONE
+                        + ". If it is true, the write block would lock out the readers too,"
                         + " unless an ACL allows them first. Name the value with --allow-everyone true or false."));
     }
 }

@@ -28,7 +28,7 @@ final class Retreat {
         try {
             outcome = retreat(choice);
         } catch (ApiException e) {
-            outcome = Optional.of("Topics may have moved, and a fence may still be set: " + e.getMessage()
+            outcome = Optional.of("Topics may have moved, and a write block may still be set: " + e.getMessage()
                     + " Run the command again, or \"barnabas mirror cancel --yes\".");
         }
         if (outcome.isPresent()) {
@@ -53,7 +53,7 @@ final class Retreat {
         var mirrored = left.in(MirrorTopicState.COPYING, MirrorTopicState.STOPPED);
         waiting.until(() -> fence.requireLifted(mirrored.names()));
         return Optional.of("Not moved: " + left.words() + ". "
-                + (mirrored.with(MirrorFence.SET, MirrorFence.LIFTING).isEmpty() ? "" : "The fence is lifted. ")
+                + (mirrored.with(MirrorFence.SET, MirrorFence.LIFTING).isEmpty() ? "" : "The write block is lifted. ")
                 + "Applications can go on at the source.");
     }
 }

@@ -69,7 +69,7 @@ final class Returning {
                         .producerId(RecordBatch.NO_PRODUCER_ID)
                         .producerEpoch(RecordBatch.NO_PRODUCER_EPOCH));
         if (producer.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
-            throw Words.refusal("The source's user needs the right WRITE on the topics.");
+            throw Words.refusal("The source's user needs the permission WRITE on the topics.");
         }
         Client.check(producer.errorCode(), null);
         var note = new BackNote(producer.producerId(), producer.producerEpoch());

@@ -55,7 +55,7 @@ final class SourceAcls {
             missing = disagreeing(needed, true);
         }
         if (!missing.isEmpty()) {
-            throw Waiting.notYet("A broker of the source does not list the fence of "
+            throw Waiting.notYet("A broker of the source does not list the write block of "
                     + missing.get(0).resource().name() + ".");
         }
     }
@@ -69,7 +69,7 @@ final class SourceAcls {
         explained(() -> admin.delete(ours));
         var left = disagreeing(ours, false);
         if (!left.isEmpty()) {
-            throw Waiting.notYet("A broker of the source still lists the fence of "
+            throw Waiting.notYet("A broker of the source still lists the write block of "
                     + left.get(0).resource().name() + ".");
         }
     }
@@ -109,9 +109,10 @@ final class SourceAcls {
         } catch (ApiException e) {
             throw switch (e.error()) {
                 case SECURITY_DISABLED ->
-                    Words.refusal("The source enforces no ACLs, so it cannot be fenced. Use --writers-stopped.");
+                    Words.refusal("The source enforces no ACLs, so it cannot block writes. Use --writers-stopped.");
                 case CLUSTER_AUTHORIZATION_FAILED ->
-                    Words.refusal("To set or lift a fence, the source's user needs the right ALTER on the cluster.");
+                    Words.refusal(
+                            "To set or lift a write block, the source's user needs the permission ALTER on the cluster.");
                 default -> e;
             };
         }
