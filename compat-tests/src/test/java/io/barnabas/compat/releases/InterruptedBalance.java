@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.barnabas.compat.mirror.Side;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.config.ConfigResource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code cluster balance} was killed while its moves were throttled, and has not restored the operator's throttle. */
 final class InterruptedBalance implements ReleasedState {
@@ -66,12 +68,17 @@ final class InterruptedBalance implements ReleasedState {
         cluster.createTopic(new NewTopic(TOPIC, replicas));
         // The id of an idempotent producer would stand in the way of a migration.
         try (var producer = cluster.producer(Map.of("enable.idempotence", false))) {
-            for (int i = 0; i < PARTITIONS * RECORDS; i++) {
-                producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, "key" + i, "x".repeat(RECORD_BYTES)));
+            var sent = IntStream.range(0, PARTITIONS * RECORDS)
+                    .mapToObj(i -> new ProducerRecord<>(TOPIC, i % PARTITIONS, "key" + i, "x".repeat(RECORD_BYTES)))
+                    .map(producer::send)
+                    .toList();
+            for (var record : sent) {
+                record.get();
             }
         }
         records = cluster.read(TOPIC, false);
-        assertEquals(PARTITIONS * RECORDS, records.size());
+        // A retry may have written a record twice.
+        assertTrue(records.size() >= PARTITIONS * RECORDS);
     }
 
     @Override

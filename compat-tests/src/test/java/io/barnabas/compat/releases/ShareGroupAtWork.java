@@ -70,11 +70,17 @@ final class ShareGroupAtWork implements ReleasedState {
         awaitStartAt(end);
     }
 
-    private void leaveOneUnfinished(KafkaShareConsumer<String, String> consumer) {
+    private void leaveOneUnfinished(KafkaShareConsumer<String, String> consumer) throws Exception {
         long first = end;
         // One batch, so that one poll returns it all.
         try (var producer = cluster.producer(Map.of("linger.ms", 60_000))) {
-            BATCH.forEach(type -> producer.send(new ProducerRecord<>(JOBS.topic(), type.toString())));
+            var sent = BATCH.stream()
+                    .map(type -> producer.send(new ProducerRecord<>(JOBS.topic(), type.toString())))
+                    .toList();
+            producer.flush();
+            for (var record : sent) {
+                record.get();
+            }
         }
         end += BATCH.size();
         var records = acknowledgeNext(consumer, offset -> BATCH.get((int) (offset % BATCH.size())));
