@@ -49,7 +49,7 @@ record Electorate(List<Integer> voters, List<Integer> refusing) {
                     2 * refusing.size() < voters.size()
                             ? "Start the other voters."
                             : "Start all voters. If none becomes active, see \"Most controllers are lost\" in"
-                                    + " docs/recovery.md.");
+                                    + " docs/guides/recover.md.");
         }
         return sentences;
     }
