@@ -21,14 +21,14 @@ public final class HttpReply {
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final ByteBuffer body;
 
-    /** @param body is not copied, and must not change any more */
+    /** The body is not copied, and must not change any more. */
     public HttpReply(int status, String contentType, ByteBuffer body) {
         this.status = status;
         this.body = body;
         headers.put("Content-Type", contentType);
     }
 
-    /** @param text lines; the last one has no line break */
+    /** A response of lines, of which the last one has no line break. */
     public static HttpReply text(int status, String text) {
         return new HttpReply(status, "text/plain; charset=utf-8", ByteBuffer.wrap((text + "\n").getBytes(UTF_8)));
     }
