@@ -91,15 +91,17 @@ final class BrokerHandlers {
         handlers.add(new DescribeTopicPartitionsHandler(cluster, config.intValue("max.request.partition.size.limit")));
         // This handler is not in the list for ApiVersions.
         var all = new ArrayList<>(handlers);
+        var strays = new StrayLogsHandler(logs, context.environment().readThreads());
         all.add(new NodeReportHandler(
                 context.telemetry(),
                 groups.coordinator().rebalances(),
                 new ShareReports(shareFetch::snapshots, cluster, clock::nowMs),
                 context.controller(),
+                strays::count,
                 () -> Build.read().version(),
                 clock::nanoTime));
         all.add(mirror.handler());
-        all.add(new StrayLogsHandler(logs, context.environment().readThreads()));
+        all.add(strays);
         all.add(new RestoreTopicHandler(forwarding::forward, config));
         return new HandlerRegistry(all, authorizer);
     }

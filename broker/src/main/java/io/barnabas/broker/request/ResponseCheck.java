@@ -396,7 +396,7 @@ final class ResponseCheck {
     }
 
     private boolean passes(NodeReportResponse response) {
-        return (response.balanceState().isEmpty() || mayOnCluster(DESCRIBE))
+        return ((response.balanceState().isEmpty() && response.strayLogs() == 0) || mayOnCluster(DESCRIBE))
                 && all(response.topics(), topic -> may(DESCRIBE, TOPIC, topic.name()))
                 && all(response.rebalances(), rebalance -> may(DESCRIBE, GROUP, rebalance.groupId()))
                 && all(

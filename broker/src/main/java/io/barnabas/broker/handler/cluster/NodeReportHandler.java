@@ -39,6 +39,7 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
     private final RebalanceLog rebalances;
     private final ShareReports shares;
     private final ControllerChannel controller;
+    private final Supplier<CompletionStage<Integer>> strayLogs;
     private final Supplier<String> version;
     private final LongSupplier nanos;
     private final long beganNanos;
@@ -52,12 +53,14 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
             RebalanceLog rebalances,
             ShareReports shares,
             ControllerChannel controller,
+            Supplier<CompletionStage<Integer>> strayLogs,
             Supplier<String> version,
             LongSupplier nanos) {
         this.telemetry = telemetry;
         this.rebalances = rebalances;
         this.shares = shares;
         this.controller = controller;
+        this.strayLogs = strayLogs;
         this.version = version;
         this.nanos = nanos;
         beganNanos = nanos.getAsLong();
@@ -77,6 +80,11 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
     public CompletionStage<NodeReportResponse> handle(RequestContext context, NodeReportRequest request) {
         if (request.onlyBalance() || request.onlyVoters()) {
             return ofController(request.onlyVoters() ? controller.own() : controller, context, request);
+        }
+        if (request.onlyStrayLogs()) {
+            return context.allowsOnClusterQuietly(Operation.DESCRIBE)
+                    ? strayLogs.get().thenApply(new NodeReportResponse()::strayLogs)
+                    : CompletableFuture.completedFuture(new NodeReportResponse());
         }
         var response = new NodeReportResponse()
                 .softwareVersion(version.get())

@@ -24,8 +24,8 @@ import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.StrayLog;
 
 /**
- * API 1011 · StrayLogs · v0, which is our own. Counts, lists and claims the stray logs of this broker, for {@code
- * barnabas topic restore}. Whoever may describe the cluster gets their number; everything else needs ALTER.
+ * API 1011 · StrayLogs · v0, which is our own. Lists or claims the stray logs of this broker, for {@code
+ * barnabas topic restore}.
  */
 public final class StrayLogsHandler implements Handler<StrayLogsRequest> {
     private final LogStore logs;
@@ -43,16 +43,12 @@ public final class StrayLogsHandler implements Handler<StrayLogsRequest> {
 
     @Override
     public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
     public CompletionStage<StrayLogsResponse> handle(RequestContext context, StrayLogsRequest request) {
-        boolean onlyCounts = request.onlyCount() && request.claims().isEmpty();
-        if (!onlyCounts && !context.allowsOnCluster(Operation.ALTER)) {
-            return CompletableFuture.completedFuture(failure(context, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
-        }
-        if (!onlyCounts && !logs.offline().isEmpty()) {
+        if (!logs.offline().isEmpty()) {
             return CompletableFuture.completedFuture(refusal(
                     ErrorCode.KAFKA_STORAGE_ERROR,
                     "The log directories " + logs.offline() + " are offline, and may have stray logs. Repair them, or"
@@ -61,19 +57,30 @@ public final class StrayLogsHandler implements Handler<StrayLogsRequest> {
         return CompletableFuture.supplyAsync(() -> answer(request), diskThreads);
     }
 
+    /** Counts the stray logs without reading them. A directory that cannot be listed is reported elsewhere. */
+    public CompletionStage<Integer> count() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return logs.strays().count();
+                    } catch (IOException e) {
+                        return 0;
+                    }
+                },
+                diskThreads);
+    }
+
     private StrayLogsResponse answer(StrayLogsRequest request) {
         try {
             if (!request.claims().isEmpty()) {
                 var topicIds = new HashMap<String, Uuid>();
                 request.claims().forEach(claim -> topicIds.put(claim.path(), claim.topicId()));
                 logs.strays().claim(topicIds);
-            }
-            if (request.onlyCount()) {
-                return new StrayLogsResponse().count(logs.strays().count());
+                return new StrayLogsResponse();
             }
             var reports =
                     logs.strays().list().stream().map(StrayLogsHandler::report).toList();
-            return new StrayLogsResponse().count(reports.size()).logs(reports);
+            return new StrayLogsResponse().logs(reports);
         } catch (NoSuchFileException e) {
             return refusal(ErrorCode.INVALID_REQUEST, e.getFile() + " is not a stray log of this broker.");
         } catch (IOException e) {

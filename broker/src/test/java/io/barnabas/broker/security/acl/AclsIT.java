@@ -545,14 +545,10 @@ class AclsIT {
     void onlyWhoMayAlterTheClusterSeesAndRestoresStrayLogs() throws IOException {
         var claim = new StrayLogsRequest.StrayLogClaim().path("/").topicId(Uuid.random());
         var ofAdministrators = List.of(
-                new StrayLogsRequest(),
-                new StrayLogsRequest().onlyCount(true).claims(List.of(claim)),
-                new RestoreTopicRequest());
+                new StrayLogsRequest(), new StrayLogsRequest().claims(List.of(claim)), new RestoreTopicRequest());
         allow("watcher", Operation.DESCRIBE, ResourceType.CLUSTER, CLUSTER);
         allow("restorer", Operation.ALTER, ResourceType.CLUSTER, CLUSTER);
         for (var user : List.of("nobody", "watcher", "restorer")) {
-            var count = ask(user, nodes.brokerPort(1), new StrayLogsRequest().onlyCount(true), 0);
-            assertEquals(user.equals("nobody"), count.toString().contains("errorCode=" + REFUSED), user);
             for (var request : ofAdministrators) {
                 var response = ask(user, nodes.brokerPort(1), request, 0).toString();
                 assertEquals(!user.equals("restorer"), response.contains("errorCode=" + REFUSED), user + response);

@@ -3,11 +3,16 @@ package io.barnabas.broker.tool.restore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Layouts;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.NodeReportRequest;
+import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.StrayLogsRequest;
 import io.barnabas.protocol.message.StrayLogsResponse;
 import io.barnabas.protocol.message.StrayLogsResponse.StrayLogReport;
@@ -41,6 +46,24 @@ public record StrayReplica(int broker, StrayLogReport log) {
                 .thenComparingInt(replica -> replica.log.partition())
                 .thenComparingInt(StrayReplica::broker));
         return replicas;
+    }
+
+    /** A sentence for {@code cluster status}; empty if no broker is known to have stray logs. */
+    public static Optional<String> notice(Client client) {
+        try {
+            Map<Integer, NodeReportRequest> requests = new TreeMap<>();
+            client.brokers()
+                    .forEach(broker -> requests.put(broker.nodeId(), new NodeReportRequest().onlyStrayLogs(true)));
+            int count = client.askAll(requests).values().stream()
+                    .mapToInt(response -> ((NodeReportResponse) response).strayLogs())
+                    .sum();
+            return count == 0
+                    ? Optional.empty()
+                    : Optional.of("The brokers keep " + count + (count == 1 ? " stray log" : " stray logs")
+                            + " outside of any topic. \"barnabas topic strays\" lists them.");
+        } catch (ApiException e) {
+            return Optional.empty();
+        }
     }
 
     static StrayLogsResponse ask(Client client, int broker, StrayLogsRequest request) {

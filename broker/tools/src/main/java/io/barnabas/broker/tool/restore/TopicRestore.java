@@ -132,7 +132,7 @@ public final class TopicRestore {
     private void restore(RestorePlan plan) {
         Map<Integer, StrayLogsRequest> claims = new TreeMap<>();
         for (var stray : plan.logs().values()) {
-            claims.computeIfAbsent(stray.broker(), broker -> new StrayLogsRequest().onlyCount(true))
+            claims.computeIfAbsent(stray.broker(), broker -> new StrayLogsRequest())
                     .claims()
                     .add(new StrayLogClaim().path(stray.log().path()).topicId(plan.topicId()));
         }

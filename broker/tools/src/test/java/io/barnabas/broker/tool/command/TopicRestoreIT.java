@@ -10,9 +10,12 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.history.HistoryCheck;
 import io.barnabas.broker.testing.TestNodes;
 import io.barnabas.broker.tool.command.Running.Answer;
+import io.barnabas.broker.tool.restore.StrayReplica;
 import io.barnabas.storage.checkpoint.MetadataPosition;
 import io.barnabas.storage.file.RealDisk;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -142,6 +145,9 @@ class TopicRestoreIT {
         giveUpHistory();
         start();
         awaitStrays(2 * 3 * 3);
+        try (var client = new Client(List.of(new HostPort("127.0.0.1", nodes.brokerPort(1))), "test", 0, 10_000)) {
+            assertTrue(StrayReplica.notice(client).orElseThrow().contains("18 stray logs"));
+        }
 
         assertTrue(succeeds("", "topic restore --all").contains("Nothing was changed"));
         assertEquals("", succeeds("", "topic list --internal"));
