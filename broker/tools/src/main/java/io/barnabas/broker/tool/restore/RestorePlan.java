@@ -50,11 +50,15 @@ record RestorePlan(
         var oldId = options.oldId().orElseGet(() -> onlyId(oldName, strays));
         var best = bestLogs(strays, oldId);
         var existing = topics.get(name);
+        int first = existing == null ? 0 : existing.partitions().size();
+        if (oldId.equals(Uuid.ZERO) && options.newName().isEmpty() && best.lastKey() < first) {
+            // What a replica of this very topic had to truncate has no id, so the topic must not be deleted for it.
+            return new RestorePlan(name, oldId, first, first, best.tailMap(first), Map.of());
+        }
         if (existing != null && !existing.topicId().equals(oldId)) {
             throw obstacle("There is another topic " + name + " now. Restore the old one with --as NAME, or stop the"
                     + " clients of the new one and delete it.");
         }
-        int first = existing == null ? 0 : existing.partitions().size();
         int count = Math.max(first, best.lastKey() + 1);
         if (options.partitions().orElse(count) < count) {
             throw obstacle(oldName + " had at least " + count + " partitions, not "
@@ -106,16 +110,22 @@ record RestorePlan(
         for (var stray : strays) {
             var own = stray.log().topicId();
             if (own.equals(id) || (own.equals(Uuid.ZERO) && !stray.hasRecords())) {
-                best.merge(
-                        stray.log().partition(),
-                        stray,
-                        (one, other) -> StrayReplica.BY_PROGRESS.compare(one, other) >= 0 ? one : other);
+                best.merge(stray.log().partition(), stray, RestorePlan::further);
             }
         }
         if (best.isEmpty()) {
             throw obstacle("All stray logs of " + strays.get(0).log().topic() + " have a topic id.");
         }
         return best;
+    }
+
+    /** A log that retention has emptied shows no leader epoch, but its offsets must not be given out again. */
+    private static StrayReplica further(StrayReplica one, StrayReplica other) {
+        long ahead = one.log().endOffset() - other.log().endOffset();
+        if (ahead != 0 && !(one.hasRecords() && other.hasRecords())) {
+            return ahead > 0 ? one : other;
+        }
+        return StrayReplica.BY_PROGRESS.compare(one, other) >= 0 ? one : other;
     }
 
     /** The broker knows the configs of the internal topics. */

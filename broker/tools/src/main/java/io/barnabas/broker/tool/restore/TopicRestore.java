@@ -140,6 +140,20 @@ public final class TopicRestore {
         send(plan, false);
         verify(plan);
         out.println("Restored " + plan.name() + ".");
+        nameOpenTransactions(plan);
+    }
+
+    /** Only the old transaction coordinator knows of them, and it may be lost or may have ended them without this log. */
+    private void nameOpenTransactions(RestorePlan plan) {
+        Map<TopicPartition, Long> times = new HashMap<>();
+        plan.logs().keySet().forEach(partition -> times.put(new TopicPartition(plan.name(), partition), Topics.LATEST));
+        new Topics(client).offsetsOrErrors(times, true).found().forEach((partition, stable) -> {
+            if (stable < plan.logs().get(partition.partition()).log().endOffset()) {
+                out.println(
+                        partition + " has an open transaction since offset " + stable + ", where read_committed"
+                                + " consumers stop. If it outlasts its timeout, end it with Kafka's `kafka-transactions.sh abort`.");
+            }
+        });
     }
 
     private void send(RestorePlan plan, boolean validateOnly) {

@@ -18,8 +18,17 @@ import io.barnabas.broker.tool.command.Running.Answer;
 import io.barnabas.broker.tool.restore.StrayReplica;
 import io.barnabas.storage.checkpoint.MetadataPosition;
 import io.barnabas.storage.file.RealDisk;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -177,6 +186,63 @@ class TopicRestoreIT {
         succeeds("", "topic restore orders --yes");
         assertEquals("a\n", succeeds("", "consume orders"));
         assertTrue(succeeds("", "config show topic orders").matches("(?s).*retention.ms +-1.*"));
+    }
+
+    @Test
+    void aTransactionWithoutItsCoordinatorIsNamedAndCanBeAborted() throws Exception {
+        settings.put("transaction.state.log.num.partitions", "1");
+        settings.put("transaction.state.log.replication.factor", "1");
+        settings.put("transaction.state.log.min.isr", "1");
+        startCluster(1);
+        succeeds("a\n", "produce orders");
+        var servers = "127.0.0.1:" + nodes.brokerPort(1);
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", servers, "transactional.id", "till", "transaction.timeout.ms", 900_000);
+        var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        try {
+            producer.initTransactions();
+            producer.beginTransaction();
+            assertEquals(
+                    1,
+                    producer.send(new ProducerRecord<>("orders", 0, null, "open"))
+                            .get()
+                            .offset());
+            nodes.stop(1);
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+        new RealDisk().deleteRecursively(volume(1).resolve(METADATA));
+        giveUpHistory();
+        start();
+        awaitStrays(2);
+
+        var out = succeeds("", "topic restore orders --yes");
+        assertTrue(out.contains("orders-0 has an open transaction since offset 1"), out);
+        var partition = new TopicPartition("orders", 0);
+        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", servers))) {
+            var open =
+                    admin
+                            .describeProducers(List.of(partition))
+                            .partitionResult(partition)
+                            .get()
+                            .activeProducers()
+                            .stream()
+                            .filter(each -> each.currentTransactionStartOffset().isPresent())
+                            .findFirst()
+                            .orElseThrow();
+            admin.abortTransaction(
+                            new AbortTransactionSpec(partition, open.producerId(), (short) open.producerEpoch(), 0))
+                    .all()
+                    .get();
+            var committed = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
+            TestNodes.await(
+                    "the abort",
+                    () -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()), committed)
+                                    .partitionResult(partition)
+                                    .get()
+                                    .offset()
+                            == 3);
+        }
     }
 
     @Test
