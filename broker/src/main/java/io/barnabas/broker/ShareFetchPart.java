@@ -12,6 +12,7 @@ import io.barnabas.broker.handler.share.ShareRequests;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.letters.DeadLetters;
 import io.barnabas.broker.share.partition.Disks;
+import io.barnabas.broker.share.partition.RangeRoom;
 import io.barnabas.broker.share.partition.SharePartitions;
 import io.barnabas.broker.share.partition.ShareRules;
 import io.barnabas.broker.share.partition.ShareSnapshot;
@@ -53,7 +54,8 @@ final class ShareFetchPart {
                 catchUp::await,
                 disks,
                 context.environment().timer(),
-                context.telemetry());
+                context.telemetry(),
+                RangeRoom.newPool(context.environment().clock()::nanoTime));
         sessions = new ShareSessions(context.config().intValue("group.share.max.share.sessions"));
     }
 

@@ -39,14 +39,14 @@ public final class RegexSubscriptions {
 
     /**
      * Why a member cannot subscribe with this expression; empty if it can. One that the group uses already is not
-     * checked, so that the heartbeats of its members never wait in the queue.
+     * checked, so that the heartbeats of its members never wait in the queue. Fails as {@link PatternQueue#offer} does.
      */
     public CompletableFuture<Optional<String>> flaw(String groupId, String regex, Caller caller) {
         return coordinator
                 .read(groupId, shard -> consumers(shard).usesRegex(groupId, regex), error -> false)
                 .thenCompose(isUsed -> isUsed
                         ? CompletableFuture.completedFuture(Optional.<String>empty())
-                        : queue.submit(clientOf(caller), budget -> BoundedPattern.flaw(regex)));
+                        : queue.offer(clientOf(caller), budget -> BoundedPattern.flaw(regex)));
     }
 
     /** Matches the expressions one after the other, each in a turn of its own, and tells the shard the result. */

@@ -7,6 +7,8 @@ import java.util.function.LongSupplier;
 
 import io.barnabas.broker.pool.FairQueue;
 import io.barnabas.broker.request.Principal;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 
 /**
  * Runs the work on clients' patterns, one job at a time, so that all of them together take one core and the memory of
@@ -15,6 +17,9 @@ import io.barnabas.broker.request.Principal;
 public final class PatternQueue {
     /** The time for matching one pattern with all topics, or with all transactional ids. */
     private static final long BUDGET_MS = 3_000;
+
+    /** A request stays in the heap while its job waits, also if its client has disconnected. */
+    private static final int MAX_WAITING_JOBS = 8;
 
     private static final String ANONYMOUS = Principal.ANONYMOUS.text();
 
@@ -45,8 +50,19 @@ public final class PatternQueue {
                 () -> job.apply(new MatchBudget(BUDGET_MS, nanoTime)), task -> add(client, task));
     }
 
+    /**
+     * Like {@link #submit}, for a job that a request waits for. If the client has too many jobs, the future fails with
+     * COORDINATOR_LOAD_IN_PROGRESS, after which clients repeat their request.
+     */
+    public <T> CompletableFuture<T> offer(String client, Function<MatchBudget, T> job) {
+        return jobsOf(client) < MAX_WAITING_JOBS
+                ? submit(client, job)
+                : CompletableFuture.failedFuture(new ApiException(
+                        ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "Too many patterns of this client wait."));
+    }
+
     /** How many jobs of this client wait or run. */
-    public synchronized int jobsOf(String client) {
+    synchronized int jobsOf(String client) {
         return jobs.waitingOf(client);
     }
 

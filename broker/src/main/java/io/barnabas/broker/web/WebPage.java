@@ -33,6 +33,7 @@ public final class WebPage {
     private static final Logger LOG = LoggerFactory.getLogger(WebPage.class);
     private static final String JSON = "application/json; charset=utf-8";
     private static final String API = "/api/";
+    private static final int SHOWN_HOST_CHARS = 260;
 
     private static final String LOGIN = API + "login";
     private static final Map<String, Endpoint> ENDPOINTS = Map.ofEntries(
@@ -87,7 +88,8 @@ public final class WebPage {
         if (GroupRoutes.includes(path) ? names.isForeignToTexts(call) : !names.include(host)) {
             return error(
                     403,
-                    "This page is not shown under the name " + host + ", because another site could use such a name"
+                    "This page is not shown under the name " + shown(host)
+                            + ", because another site could use such a name"
                             + " to read it. Open it by the IP address or the host name of the broker.");
         } else if (isAboutSession(call, path)) {
             return inTurn(call, () -> changeSession(call, path));
@@ -99,6 +101,11 @@ public final class WebPage {
             return inTurn(call, () -> groupText(call));
         }
         return file(path);
+    }
+
+    /** Anybody may send 380 KiB, which take six times as much in JSON. */
+    private static String shown(String host) {
+        return host == null || host.length() <= SHOWN_HOST_CHARS ? host : host.substring(0, SHOWN_HOST_CHARS) + "...";
     }
 
     private HttpReply inTurn(HttpCall call, Supplier<Object> question) {

@@ -5,9 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +29,25 @@ class PatternQueueTest {
         runAll();
         assertEquals(List.of("a1", "b1", "c1", "a2", "b2", "a3"), order);
         assertEquals(0, queue.jobsOf("a"));
+    }
+
+    @Test
+    void theRequestsOfOneClientCannotFillTheQueue() {
+        for (int i = 0; i < 8; i++) {
+            assertFalse(queue.offer("a", budget -> "done").isDone());
+        }
+        var refusal = queue.offer("a", budget -> "done")
+                .handle((result, failure) -> failure)
+                .getNow(null);
+        assertEquals(
+                ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+                assertInstanceOf(ApiException.class, refusal).error());
+        var other = queue.offer("b", budget -> "done");
+        runAll();
+        var later = queue.offer("a", budget -> "done");
+        runAll();
+        assertEquals("done", other.getNow(null));
+        assertEquals("done", later.getNow(null));
     }
 
     @Test

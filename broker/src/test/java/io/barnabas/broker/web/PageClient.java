@@ -93,12 +93,17 @@ final class PageClient {
 
     /** @param request the first line of the request */
     String status(String request, String host) throws IOException {
+        var answer = response(request, host);
+        return answer.substring(0, answer.indexOf("\r\n"));
+    }
+
+    /** The whole response, with its status line and headers. */
+    String response(String request, String host) throws IOException {
         var address = URI.create(url);
         try (var socket = new Socket(address.getHost(), address.getPort())) {
             socket.getOutputStream()
                     .write((request + "\r\nHost: " + host + "\r\nConnection: close\r\n\r\n").getBytes(UTF_8));
-            var answer = new String(socket.getInputStream().readAllBytes(), UTF_8);
-            return answer.substring(0, answer.indexOf("\r\n"));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
     }
 

@@ -105,6 +105,8 @@ class WebPageIT {
         page.ask(404, "other");
         assertEquals("HTTP/1.1 200 OK", page.statusFor("localhost:1"));
         assertEquals("HTTP/1.1 403 Forbidden", page.statusFor("attacker.example"));
+        var refusal = page.response("GET / HTTP/1.1", "x".repeat(100_000));
+        assertTrue(refusal.startsWith("HTTP/1.1 403") && refusal.length() < 2_000, "A long name is cut off");
     }
 
     /** Another site can read them through a visitor's browser. Programs may use any name, such as that of a service. */

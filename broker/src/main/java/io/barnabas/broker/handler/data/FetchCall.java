@@ -144,7 +144,14 @@ final class FetchCall implements Waiters.Waiter {
                     reader.waitMs(fetched, limits), () -> context.thread().execute(() -> runStep(this::expire)));
             // The client may have asked for a wait of days.
             context.connection().whenClosed(this, this::endWait);
+            if (usesSessionOfConsumer()) {
+                scope.session().waits(this);
+            }
         }
+    }
+
+    private boolean usesSessionOfConsumer() {
+        return scope.session() != null && scope.changed() == null;
     }
 
     private boolean satisfied(List<FetchedPartition> fetched) {
@@ -268,6 +275,9 @@ final class FetchCall implements Waiters.Waiter {
         if (deadline != null) {
             deadline.cancel();
             context.connection().whenClosed(this, null);
+            if (usesSessionOfConsumer()) {
+                scope.session().stopsWaiting(this);
+            }
         }
         tickets.forEach(Ticket::cancel);
         if (scope.changed() != null) {

@@ -29,6 +29,8 @@ final class FetchSession {
     private int countedPartitions;
 
     private int weight;
+    private FetchCall waiting;
+    private boolean isClosed;
 
     /**
      * @param changed null for a consumer
@@ -166,8 +168,35 @@ final class FetchSession {
 
     /** The session has ended; nothing is read for it any more. */
     synchronized void close() {
+        isClosed = true;
+        endWait();
         if (changed != null) {
             targets.values().forEach(changed::forget);
+        }
+    }
+
+    /**
+     * A consumer's request begins to wait. It holds all partitions of the session, although it has named few of them. So
+     * only the last one may wait, and only while the session is counted.
+     */
+    synchronized void waits(FetchCall call) {
+        endWait();
+        waiting = call;
+        if (isClosed) {
+            endWait();
+        }
+    }
+
+    synchronized void stopsWaiting(FetchCall call) {
+        if (call.equals(waiting)) {
+            waiting = null;
+        }
+    }
+
+    private void endWait() {
+        if (waiting != null) {
+            waiting.endWait();
+            waiting = null;
         }
     }
 

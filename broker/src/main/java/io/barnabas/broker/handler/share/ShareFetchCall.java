@@ -55,6 +55,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
     private long leftBytes;
     private Wait wait;
     private Timer.Deadline deadline;
+    private Runnable endWait;
 
     /** Whether it has records or an error that the client should have at once. */
     private boolean hasNews;
@@ -258,7 +259,9 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
         if (!wasParked) {
             schedule(wait == Wait.FOR_RECORDS ? maxWaitMs : LOADING_GRACE_MS);
             // The client may have asked for a wait of days.
-            context.connection().whenClosed(this, () -> post(this::respondEmpty));
+            endWait = () -> post(this::respondEmpty);
+            context.connection().whenClosed(this, endWait);
+            session.waits(endWait);
         }
         if (mayFind && hasEnoughBytes()) {
             wake();
@@ -359,6 +362,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
         if (deadline != null) {
             deadline.cancel();
             context.connection().whenClosed(this, null);
+            session.stopsWaiting(endWait);
         }
         for (var target : targets) {
             if (isParked && target.share != null) {

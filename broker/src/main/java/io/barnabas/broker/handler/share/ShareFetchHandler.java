@@ -130,8 +130,18 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest> {
             return CompletableFuture.completedFuture(refusal);
         }
         var later = new CompletableFuture<ShareFetchResponse>();
-        requests.timer().schedule(Math.min(request.maxWaitMs(), MAX_REFUSAL_DELAY_MS), () -> context.thread()
-                .execute(() -> later.complete(refusal)));
+        var connection = context.connection();
+        var deadline = requests.timer()
+                .schedule(Math.min(request.maxWaitMs(), MAX_REFUSAL_DELAY_MS), () -> context.thread()
+                        .execute(() -> {
+                            connection.whenClosed(later, null);
+                            later.complete(refusal);
+                        }));
+        // Nothing limits the requests of clients that have left.
+        connection.whenClosed(later, () -> {
+            deadline.cancel();
+            later.complete(refusal);
+        });
         return later;
     }
 

@@ -37,9 +37,6 @@ import io.barnabas.storage.runtime.Clock;
  * expression (KIP-1152).
  */
 final class ListTransactionsHandler implements Handler<ListTransactionsRequest> {
-    /** Each waiting request holds a list of ids. */
-    private static final int MAX_WAITING_JOBS = 8;
-
     private final TransactionCoordinator coordinator;
     private final PatternQueue patterns;
     private final Clock clock;
@@ -69,13 +66,7 @@ final class ListTransactionsHandler implements Handler<ListTransactionsRequest> 
         }
         var client = PatternQueue.clientOf(
                 context.principal().text(), context.clientAddress().toString());
-        return listed.thenCompose(response -> {
-            // Clients repeat a request after this error.
-            return patterns.jobsOf(client) >= MAX_WAITING_JOBS
-                    ? CompletableFuture.completedFuture(
-                            failure(context, request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
-                    : patterns.submit(client, budget -> matching(response, regex, budget));
-        });
+        return listed.thenCompose(response -> patterns.offer(client, budget -> matching(response, regex, budget)));
     }
 
     private static ListTransactionsResponse matching(ListTransactionsResponse all, String regex, MatchBudget budget) {

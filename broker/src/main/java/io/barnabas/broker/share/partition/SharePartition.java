@@ -50,6 +50,7 @@ public final class SharePartition {
     private volatile ErrorCode ending;
 
     // The worker owns the rest.
+    private final RangeRoom room;
     private Waiters.Ticket ticket;
     private int leaderEpoch;
     private long loadBeganMs;
@@ -66,6 +67,7 @@ public final class SharePartition {
         this.key = key;
         this.partition = partition;
         this.surroundings = surroundings;
+        this.room = new RangeRoom(surroundings.ranges(), key.groupId());
         this.rules = surroundings.rules().apply(key.groupId());
     }
 
@@ -162,6 +164,9 @@ public final class SharePartition {
             }
             var now = rules;
             var outcome = window.check(memberId, acknowledgements, now);
+            if (outcome.error() == ErrorCode.NONE) {
+                outcome = room.check(window, acknowledgements);
+            }
             boolean needsWrite = false;
             if (outcome.error() == ErrorCode.NONE) {
                 surroundings.counts().acknowledged(acknowledgements, window.start());
@@ -420,6 +425,7 @@ public final class SharePartition {
             return;
         }
         ringAt(dueMs);
+        room.hold(window.rangeCount());
         snapshot = window.snapshot(key, now, partition.clock().nowMs() - nowMs);
         nextOffset = window.nextOffset(now);
         if (!isReady && window.storedStart() >= 0) {
@@ -487,6 +493,7 @@ public final class SharePartition {
     private void cleanUp() {
         nextOffset = Window.NEVER;
         surroundings.loaded().remove(key, this);
+        room.hold(0);
         ticket.cancel();
         if (alarm != null) {
             alarm.cancel();

@@ -14,6 +14,7 @@ import io.barnabas.broker.share.letters.DeadLetters;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.storage.runtime.StatePool;
 
 /**
  * The share partitions that this broker has loaded. One stays while a session uses it, a member holds its records, or
@@ -32,6 +33,7 @@ public final class SharePartitions {
             Disks disks,
             Timer timer,
             ShareCounts counts,
+            StatePool ranges,
             ConcurrentMap<ShareKey, SharePartition> loaded) {}
 
     /**
@@ -39,6 +41,7 @@ public final class SharePartitions {
      *
      * @param rules the current configs of a group
      * @param catchUp returns a stage that completes when {@code rules} has all configs that are committed now
+     * @param ranges see {@link RangeRoom#newPool}
      */
     public SharePartitions(
             ShareStates states,
@@ -47,9 +50,10 @@ public final class SharePartitions {
             Supplier<CompletionStage<Void>> catchUp,
             Disks disks,
             Timer timer,
-            Telemetry telemetry) {
-        surroundings =
-                new Surroundings(states, letters, rules, catchUp, disks, timer, new ShareCounts(telemetry), loaded);
+            Telemetry telemetry,
+            StatePool ranges) {
+        surroundings = new Surroundings(
+                states, letters, rules, catchUp, disks, timer, new ShareCounts(telemetry), ranges, loaded);
     }
 
     public ShareRules rules(String groupId) {

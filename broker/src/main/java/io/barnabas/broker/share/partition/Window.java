@@ -216,6 +216,26 @@ final class Window {
         return Outcome.DONE;
     }
 
+    int rangeCount() {
+        return ranges.size();
+    }
+
+    /** How many ranges acknowledgements would add. Precondition: they have passed {@link #check}. */
+    int splitsBy(List<Acknowledgement> acknowledgements) {
+        int splits = 0;
+        long lastBorder = start;
+        for (var one : acknowledgements) {
+            splits += one.firstOffset() != lastBorder && isInsideRange(one.firstOffset()) ? 1 : 0;
+            lastBorder = one.lastOffset() + 1;
+            splits += isInsideRange(lastBorder) ? 1 : 0;
+        }
+        return splits;
+    }
+
+    private boolean isInsideRange(long offset) {
+        return offset > start && offset < end && rangeAt(offset).first != offset;
+    }
+
     /**
      * Applies acknowledgements that have passed {@link #check}.
      *

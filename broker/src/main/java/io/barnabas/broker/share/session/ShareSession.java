@@ -22,6 +22,9 @@ public final class ShareSession {
     private Runnable whenEnded = () -> {};
     private volatile boolean isEnded;
 
+    /** Null while no request waits. */
+    private Runnable endWait;
+
     /** One partition of the session. */
     public static final class Entry {
         private final PartitionId id;
@@ -77,6 +80,33 @@ public final class ShareSession {
             task.run();
         } else {
             whenEnded = task;
+        }
+    }
+
+    /**
+     * A request begins to wait. It holds all partitions of the session, although it has named few of them. So only the
+     * last one may wait, and only while the session is counted.
+     *
+     * @param task ends the wait. It runs on any thread, and must not block
+     */
+    public synchronized void waits(Runnable task) {
+        endWait();
+        endWait = task;
+        if (isEnded) {
+            endWait();
+        }
+    }
+
+    public synchronized void stopsWaiting(Runnable task) {
+        if (task.equals(endWait)) {
+            endWait = null;
+        }
+    }
+
+    private void endWait() {
+        if (endWait != null) {
+            endWait.run();
+            endWait = null;
         }
     }
 
@@ -142,6 +172,7 @@ public final class ShareSession {
             leave(entry);
         }
         entries.clear();
+        endWait();
         whenEnded.run();
     }
 

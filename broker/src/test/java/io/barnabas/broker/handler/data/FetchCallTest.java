@@ -119,11 +119,15 @@ class FetchCallTest {
     }
 
     private CompletableFuture<FetchResponse> fetch(ReadIsolation isolation, int minBytes) {
+        return fetch(isolation, minBytes, null);
+    }
+
+    private CompletableFuture<FetchResponse> fetch(ReadIsolation isolation, int minBytes, FetchSession session) {
         var cluster = new Cluster(1, "cluster", () -> CompletableFuture.completedFuture(null), partitions::isOffline);
         var sessions = new FetchSessions(10, broker -> 0, Uuid::random);
         var call = new FetchCall(
                 new RequestContext(connection, ApiKey.FETCH, (short) 11, 1, "client"),
-                new FetchScope(new Targets(), null, 0, false, false, ErrorCode.NONE),
+                new FetchScope(new Targets(), session, 1, false, false, ErrorCode.NONE),
                 new FetchLimits(500, minBytes, 1_000, new Fetcher(-1, -1, true, "", isolation, "User:alice")),
                 new FetchReader(partitions, cluster, NearestReplicas.NONE, new ReplicationThrottle(Clock.SYSTEM)),
                 ColdReads.of(logs.directories(), name -> threads::add, Clock.SYSTEM),
@@ -151,6 +155,21 @@ class FetchCallTest {
             assertInstanceOf(AppendResult.Appended.class, result);
         });
         runAll();
+    }
+
+    @Test
+    void onlyOneRequestWaitsInASessionAndNoneAfterItsEnd() {
+        var session = new FetchSession(1, "User:alice", false, new Targets(), null, 0, 0);
+        var first = fetch(ReadIsolation.HIGH_WATERMARK, 1, session);
+        assertFalse(first.isDone());
+        var second = fetch(ReadIsolation.HIGH_WATERMARK, 1, session);
+        assertTrue(first.isDone());
+        assertFalse(second.isDone());
+        session.close();
+        runAll();
+        assertEquals(0, second.getNow(null).errorCode());
+        assertTrue(fetch(ReadIsolation.HIGH_WATERMARK, 1, session).isDone());
+        assertTrue(alarms.isEmpty());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -315,6 +316,34 @@ class ShareFetchIT {
         }
         produce(10);
         assertEquals("0-9x1", member("a").fetch(500));
+    }
+
+    @Test
+    void onlyOneRequestWaitsInASessionAndNoneAfterItsEnd() throws Exception {
+        var owner = member("a");
+        assertEquals("", owner.poll());
+        var waiting = new ArrayList<FutureTask<String>>();
+        for (int i = 0; i < 2; i++) {
+            var twin = member("a");
+            var request = owner.request(1, FOR_EVER_MS);
+            var fetch = new FutureTask<>(() -> {
+                var response = twin.call(request);
+                // The requests of two connections may overtake each other.
+                while (response.errorCode() == ErrorCode.INVALID_SHARE_SESSION_EPOCH.code()) {
+                    response = twin.call(request);
+                }
+                return acquired(response);
+            });
+            new Thread(fetch).start();
+            waiting.add(fetch);
+        }
+        await(() -> waiting.stream().anyMatch(FutureTask::isDone));
+        // This keeps the share partition loaded, whose end would wake the other request too.
+        assertEquals("", member("b").poll());
+        owner.close();
+        for (var fetch : waiting) {
+            assertEquals("", fetch.get());
+        }
     }
 
     @Test

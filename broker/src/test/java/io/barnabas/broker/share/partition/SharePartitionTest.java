@@ -61,6 +61,39 @@ class SharePartitionTest {
     }
 
     @Test
+    void renewalsCannotSplitAWindowBeyondThePool() {
+        rig.produce(1_000).load(0);
+        assertEquals("0-999x1", rig.fetch("a", 1_000));
+        rig.pass(1);
+        long offset = 0;
+        while (rig.acknowledge("a", offset, offset, RENEW).getNow(null) == ErrorCode.NONE) {
+            offset += 2;
+        }
+        assertTrue(offset > 100 && offset < 200, "refused at " + offset);
+        assertTrue(rig.ranges.usedBytes() <= rig.ranges.limitBytes());
+
+        var whole = rig.acknowledge("a", 0, 999, ACCEPT);
+        rig.endWrite(ErrorCode.NONE);
+        assertEquals(ErrorCode.NONE, whole.getNow(null));
+        assertEquals(0, rig.ranges.usedBytes());
+    }
+
+    @Test
+    void aFormerLeaderGivesItsRangesBack() {
+        rig.produce(100).load(0);
+        rig.fetch("a", 100);
+        rig.pass(1);
+        for (long offset = 0; offset < 20; offset += 2) {
+            assertEquals(
+                    ErrorCode.NONE, rig.acknowledge("a", offset, offset, RENEW).getNow(null));
+        }
+        assertTrue(rig.ranges.usedBytes() > 0);
+        rig.lead(2, false);
+        rig.pass(LOCK_MS);
+        assertEquals(0, rig.ranges.usedBytes());
+    }
+
+    @Test
     void aFailedWriteGivesTheLockBack() {
         rig.produce(10).load(0);
         rig.fetch("a", 10);

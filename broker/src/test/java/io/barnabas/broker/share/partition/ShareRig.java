@@ -31,6 +31,7 @@ import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.LogConfig;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.runtime.StatePool;
 import io.barnabas.storage.store.LogStore;
 import io.barnabas.storage.store.LogStoreConfig;
 
@@ -47,6 +48,7 @@ final class ShareRig implements AutoCloseable {
     final ArrayDeque<Write> writes = new ArrayDeque<>();
     final List<Alarm> alarms = new ArrayList<>();
     final List<Boolean> warmedOnWorker = new ArrayList<>();
+    final StatePool ranges = new StatePool(new StatePool.Kind("ranges", "ranges", ""), () -> 10_000, () -> 1, () -> 0);
     final SharePartitions shares;
     SharePartition share;
     List<DeadLetters.Range> letters;
@@ -93,7 +95,8 @@ final class ShareRig implements AutoCloseable {
                 () -> CompletableFuture.completedFuture(null),
                 new Warming(),
                 timer,
-                telemetry);
+                telemetry,
+                ranges);
         lead(1, true);
     }
 
