@@ -19,6 +19,8 @@ import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.DeleteGroupsRequest;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
+import io.barnabas.protocol.message.DescribeGroupsRequest;
+import io.barnabas.protocol.message.DescribeGroupsResponse;
 import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.FindCoordinatorResponse;
 import io.barnabas.protocol.message.InitProducerIdRequest;
@@ -79,11 +81,23 @@ class StoredStateIT {
                 }
             }
             fetchAllInSeveralResponses(client);
+            describeAllInOneResponse(client);
         }
     }
 
     private static String name(int number) {
         return "checkout-" + new UUID(number, number);
+    }
+
+    /** As kafka_exporter does, which leaves out a group with an error. */
+    private static void describeAllInOneResponse(RawClient client) throws IOException {
+        var all = IntStream.range(0, MANY).mapToObj(StoredStateIT::name).toList();
+        var response = client.call(new DescribeGroupsRequest().groups(all), 5, DescribeGroupsResponse.class);
+        assertEquals(
+                MANY,
+                response.groups().stream()
+                        .filter(group -> group.groupState().equals("Empty"))
+                        .count());
     }
 
     private static void fetchAllInSeveralResponses(RawClient client) throws IOException {

@@ -182,6 +182,11 @@ public final class GroupShard implements Shard {
         return accounts.bytesOf(groupId);
     }
 
+    /** The part of that which is in the pool for members. */
+    public long memberBytesOf(String groupId) {
+        return accounts.memberBytesOf(groupId);
+    }
+
     private void write(List<CoordinatorRecord> records, DecisionBuilder builder) {
         for (var record : records) {
             builder.record(record);

@@ -66,7 +66,7 @@ final class ConsumerGroupDescribeHandler implements Handler<ConsumerGroupDescrib
                             ? CompletableFuture.completedFuture(failed(group, ErrorCode.INVALID_GROUP_ID))
                             : described.computeIfAbsent(
                                     group,
-                                    name -> budget.read(
+                                    name -> budget.readMembers(
                                             coordinator,
                                             name,
                                             shard -> shard.describeConsumer(name),

@@ -60,7 +60,7 @@ final class DescribeGroupsHandler implements Handler<DescribeGroupsRequest> {
             }
             answers.add(described.computeIfAbsent(
                     name,
-                    group -> budget.read(
+                    group -> budget.readMembers(
                             coordinator,
                             group,
                             shard -> shard.describe(caller, group),

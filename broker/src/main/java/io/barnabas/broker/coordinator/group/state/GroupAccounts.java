@@ -102,6 +102,11 @@ public final class GroupAccounts {
         return account == null ? 0 : account.storedBytes + account.memberBytes;
     }
 
+    public long memberBytesOf(String groupId) {
+        var account = accounts.get(groupId);
+        return account == null ? 0 : account.memberBytes;
+    }
+
     /** Counts a change, whether or not it fits. */
     public void add(String groupId, long storedBytes, long memberBytes) {
         if (storedBytes == 0 && memberBytes == 0) {
