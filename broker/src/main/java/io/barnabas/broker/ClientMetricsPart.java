@@ -1,7 +1,6 @@
 package io.barnabas.broker;
 
 import java.util.List;
-import java.util.SplittableRandom;
 
 import io.barnabas.broker.clientmetrics.ClientMetrics;
 import io.barnabas.broker.clientmetrics.Exporter;
@@ -29,7 +28,7 @@ final class ClientMetricsPart {
                 environment.threads(),
                 environment.timer(),
                 environment.clock(),
-                new SplittableRandom(environment.newId().leastSignificantBits())::nextDouble,
+                () -> Integer.toUnsignedLong(environment.newId().hashCode()) / 0x1p32,
                 context.telemetry()));
         var metrics = new ClientMetrics(
                 context.config(),

@@ -1,13 +1,13 @@
 package io.barnabas.broker.clientmetrics;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.concurrent.TimeUnit;
-
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
 
 /**
  * What an OTLP endpoint has answered.
@@ -29,26 +29,28 @@ public record OtlpResponse(int status, String retryAfter, long rejectedDataPoint
     /** A body that is not OTLP's says nothing, as that of a proxy. */
     static OtlpResponse of(int status, String retryAfter, byte[] body) {
         try {
-            var partial = UnknownFieldSet.newBuilder();
-            if (status / 100 == 2) {
-                for (var part : UnknownFieldSet.parseFrom(body)
-                        .getField(PARTIAL_SUCCESS)
-                        .getLengthDelimitedList()) {
-                    partial.mergeFrom(part);
+            long rejected = 0;
+            var message = "";
+            for (var response = new ProtobufFields(ByteBuffer.wrap(body)); status / 100 == 2 && response.next(); ) {
+                if (response.is(PARTIAL_SUCCESS)) {
+                    var partial = new ProtobufFields(response.value());
+                    while (partial.nextOfAnyKind()) {
+                        if (partial.is(REJECTED_DATA_POINTS)) {
+                            rejected = partial.integer();
+                        } else if (partial.is(ERROR_MESSAGE)) {
+                            message = StandardCharsets.UTF_8
+                                    .decode(partial.value())
+                                    .toString();
+                        }
+                    }
                 }
             }
-            var fields = partial.build();
-            long rejected = fields.getField(REJECTED_DATA_POINTS).getVarintList().stream()
-                    .reduce(0L, (first, last) -> last);
-            var message = fields.getField(ERROR_MESSAGE).getLengthDelimitedList().stream()
-                    .map(text -> text.toStringUtf8())
-                    .reduce("", (first, last) -> last);
             return new OtlpResponse(
                     status,
                     retryAfter,
                     Math.max(0, rejected),
                     message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS)));
-        } catch (InvalidProtocolBufferException e) {
+        } catch (IOException e) {
             return new OtlpResponse(status, retryAfter, 0, "");
         }
     }

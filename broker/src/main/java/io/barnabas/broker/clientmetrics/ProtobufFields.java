@@ -4,45 +4,62 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * Goes through the fields of one Protocol Buffers message that hold text or other messages, and skips numbers. For one
- * thread.
- */
+/** Goes through the fields of one Protocol Buffers message. For one thread. */
 final class ProtobufFields {
     private static final int TYPE_BITS = 3;
     private static final int VARINT = 0;
     private static final int EIGHT_BYTES = 1;
     private static final int SIZED = 2;
     private static final int FOUR_BYTES = 5;
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final ByteBuffer rest;
     private long number;
+    private boolean isSized;
+    private long integer;
     private ByteBuffer value;
 
     ProtobufFields(ByteBuffer message) {
         rest = message.slice();
     }
 
-    /** Moves to the next field; returns false at the end. */
+    /** Moves to the next field that holds text or a message; returns false at the end. */
     boolean next() throws IOException {
-        while (rest.hasRemaining()) {
-            long tag = varint();
-            number = tag >>> TYPE_BITS;
-            if (number == 0 || tag >>> Integer.SIZE != 0) {
-                throw new IOException("A field has an illegal number");
-            }
-            switch ((int) (tag & ((1 << TYPE_BITS) - 1))) {
-                case VARINT -> varint();
-                case EIGHT_BYTES -> take(Long.BYTES);
-                case FOUR_BYTES -> take(Integer.BYTES);
-                case SIZED -> {
-                    value = take(varint());
-                    return true;
-                }
-                default -> throw new IOException("A field has a type that OTLP does not use");
+        while (nextOfAnyKind()) {
+            if (isSized) {
+                return true;
             }
         }
         return false;
+    }
+
+    /** Also stops at numbers, whose {@link #value} is empty. */
+    boolean nextOfAnyKind() throws IOException {
+        if (!rest.hasRemaining()) {
+            return false;
+        }
+        long tag = varint();
+        number = tag >>> TYPE_BITS;
+        if (number == 0 || tag >>> Integer.SIZE != 0) {
+            throw new IOException("A field has an illegal number");
+        }
+        int type = (int) (tag & ((1 << TYPE_BITS) - 1));
+        isSized = type == SIZED;
+        integer = 0;
+        value = EMPTY;
+        switch (type) {
+            case VARINT -> integer = varint();
+            case EIGHT_BYTES -> take(Long.BYTES);
+            case FOUR_BYTES -> take(Integer.BYTES);
+            case SIZED -> value = take(varint());
+            default -> throw new IOException("A field has a type that OTLP does not use");
+        }
+        return true;
+    }
+
+    /** The value of a varint field; 0 for other fields. */
+    long integer() {
+        return integer;
     }
 
     boolean is(int fieldNumber) {

@@ -296,12 +296,12 @@ public final class StorageTool {
                                 + " is already formatted. Use --ignore-formatted to ignore this directory and format the others.");
             }
         }
-        if (empty.isEmpty()) {
+        boolean isLost = !empty.contains(config.metadataLogDir()) && hasLostMetadata(config);
+        if (empty.isEmpty() && !isLost) {
             out.println("All of the log directories are already formatted.");
         }
         var owner = DataOwner.of(config);
         try {
-            boolean isLost = !empty.contains(config.metadataLogDir()) && hasLostMetadata(config);
             if (isLost) {
                 out.println("The cluster metadata in " + config.metadataLogDir() + " is missing, so it is formatted"
                         + " again. The partitions stay.");
