@@ -60,7 +60,7 @@ public record OtlpResponse(int status, String retryAfter, long rejectedDataPoint
         var text = retryAfter == null ? "" : retryAfter.strip();
         if (text.matches("\\d+")) {
             return (long) Math.min(
-                    LONGEST_RETRY_AFTER_MS,
+                    (double) LONGEST_RETRY_AFTER_MS,
                     Double.parseDouble(text) * Duration.ofSeconds(1).toMillis());
         }
         try {
