@@ -140,6 +140,8 @@ public final class ActiveControllerChannel implements ControllerChannel {
         private final short version;
         private final long deadlineNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REQUEST_TIMEOUT_MS);
         private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+        /** The node of the latest attempt. */
+        private volatile int asked = NOBODY;
 
         Call(RequestContext context, ApiMessage request) {
             this.context = context;
@@ -154,6 +156,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
             var attempt = new CompletableFuture<Answer>();
             attempt.whenComplete(this::answered);
             int leader = leaderId.getAsInt();
+            asked = leader;
             try {
                 if (leader == NOBODY) {
                     attempt.completeExceptionally(
@@ -257,8 +260,21 @@ public final class ActiveControllerChannel implements ControllerChannel {
             if (mayRepeat && !isPointless && deadlineNanos - clock.nanoTime() > 0) {
                 timer.schedule(RETRY_MS, this::send);
             } else {
-                answer.completeExceptionally(reason);
+                answer.completeExceptionally(mayRepeat || hasSuccessor() ? reason : withoutSuccessor(reason));
             }
+        }
+
+        private boolean hasSuccessor() {
+            int leader = leaderId.getAsInt();
+            return leader != NOBODY && leader != asked;
+        }
+
+        /** A controller that has lost its majority takes requests until it notices. Their clients must learn the cause. */
+        private static ApiException withoutSuccessor(ApiException reason) {
+            return new ApiException(
+                    reason.error(),
+                    "No controller is active: more than half of the controllers must run. The request may still take"
+                            + " effect if one becomes active soon. " + reason.getMessage());
         }
     }
 

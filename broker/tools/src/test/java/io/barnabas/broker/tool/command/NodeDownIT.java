@@ -16,11 +16,14 @@ import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Running.Answer;
 import io.barnabas.storage.testing.FreePorts;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
@@ -146,15 +149,20 @@ class NodeDownIT {
         }
     }
 
-    @Test
-    void withoutAMajorityOfControllersTheCauseIsNamed() throws Exception {
+    /** An active controller takes requests until it notices that it is alone. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withoutAMajorityOfControllersTheCauseIsNamed(boolean isActiveOneLeft) throws Exception {
         cluster.startAll();
-        cluster.stop(3);
-        cluster.stop(2);
+        int active;
+        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            active = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        }
+        int next = active % 3 + 1;
+        cluster.stop(next);
+        cluster.stop(isActiveOneLeft ? next % 3 + 1 : active);
 
-        // If the remaining node was the active controller, it takes requests until it notices, and these time out.
-        await().atMost(Running.PATIENCE)
-                .untilAsserted(() -> assertEnd(1, "No controller is active", run("", "topic create late")));
+        assertEnd(1, "No controller is active", run("", "topic create late-" + isActiveOneLeft));
     }
 
     @Test
