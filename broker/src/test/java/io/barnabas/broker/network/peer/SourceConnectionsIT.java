@@ -1,6 +1,7 @@
 package io.barnabas.broker.network.peer;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -32,6 +33,7 @@ import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.storage.testing.FreePorts;
 import io.barnabas.storage.testing.Wait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -47,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -64,6 +67,7 @@ class SourceConnectionsIT {
 
     private static TestAuthority authority;
     private static TestBroker source;
+    private static int adminPort;
     private static String clusterId;
 
     @TempDir
@@ -95,6 +99,8 @@ class SourceConnectionsIT {
                 "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config",
                 Jaas.OAUTH_MODULE + " required unsecuredLoginStringClaim_sub=\"source\";");
         settings.put("connections.max.reauth.ms", Integer.toString(SESSION_MS));
+        adminPort = FreePorts.take(1).get(0);
+        settings.put("admin.listeners", "127.0.0.1:" + adminPort);
         source = TestBroker.start(home.resolve("logs"), settings);
         try (var admin = Admin.create(source.clientSettings())) {
             clusterId = admin.describeCluster().clusterId().get();
@@ -170,6 +176,29 @@ class SourceConnectionsIT {
             // A request near the end of a session could arrive after it, and the source would close the connection.
             Wait.until(Deadline.in(SESSION_MS)::hasPassed);
             ask(BOOTSTRAP);
+        }
+    }
+
+    /** After a stall the request comes later, which needs a new authentication all the more. So no stall fails this. */
+    @Test
+    void aSessionIsRenewedBeforeItEnds() throws Exception {
+        write("SASL_PLAINTEXT", plain(SECRET));
+        connect("SASL_PLAINTEXT");
+        double before = reauthentications();
+        ask(BOOTSTRAP);
+        Wait.until(Deadline.in(SESSION_MS * 4 / 5)::hasPassed);
+        ask(BOOTSTRAP);
+        assertTrue(reauthentications() > before);
+    }
+
+    private static double reauthentications() throws IOException {
+        try (var metrics =
+                URI.create("http://127.0.0.1:" + adminPort + "/metrics").toURL().openStream()) {
+            return new String(metrics.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#") && line.contains("successful_reauthentication_total"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
         }
     }
 
