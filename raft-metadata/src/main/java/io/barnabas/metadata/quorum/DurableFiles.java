@@ -1,5 +1,6 @@
 package io.barnabas.metadata.quorum;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -20,6 +21,10 @@ final class DurableFiles {
 
     /** Makes the creation, renaming and removal of files in a directory durable. */
     static void force(Path directory) throws IOException {
+        if (File.separatorChar == '\\') {
+            // On Windows, Java cannot open a directory.
+            return;
+        }
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

@@ -97,7 +97,11 @@ public final class RealDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        if (WindowsFiles.ARE_IN_USE) {
+            WindowsFiles.rename(from, to);
+        } else {
+            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        }
     }
 
     @Override
@@ -107,6 +111,10 @@ public final class RealDisk implements Disk {
 
     @Override
     public void forceDirectory(Path directory) throws IOException {
+        if (WindowsFiles.ARE_IN_USE) {
+            // Java cannot open a directory there.
+            return;
+        }
         try (var channel = FileChannel.open(directory, READ)) {
             Disk.force(channel);
         }

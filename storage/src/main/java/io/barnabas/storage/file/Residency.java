@@ -10,11 +10,12 @@ import java.util.Optional;
 /**
  * Asks the kernel whether a range of a file is in the page cache (mincore). The range is mapped for this, but never
  * touched. The mapping is ended at once, because it would keep the space of a deleted file. Java 17 has no official way
- * to do that, and Java 22 has one that this code cannot be compiled against.
+ * to do that, and Java 22 has one that this code cannot be compiled against. On Windows nothing is mapped, because a mapped
+ * file cannot be deleted or truncated there.
  */
 final class Residency {
     private static final int FIRST_JAVA_WITH_ARENAS = 22;
-    private static final Optional<Probe> PROBE = find();
+    private static final Optional<Probe> PROBE = WindowsFiles.ARE_IN_USE ? Optional.empty() : find();
 
     private Residency() {}
 
