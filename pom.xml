@@ -6,7 +6,7 @@
 
   <groupId>io.barnabas</groupId>
   <artifactId>barnabas</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Barnabas</name>
   <description>A Kafka-wire-compatible drop-in broker</description>
@@ -19,6 +19,7 @@
   </licenses>
 
   <modules>
+    <module>compat-tests/harness</module>
     <module>wire-protocol/generator</module>
     <module>wire-protocol</module>
     <module>storage</module>
@@ -35,6 +36,9 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Fixed times in archives: the class-data archive checks the size and time of each jar. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+
+    <!-- The files of the releases up to 0.3.0 had this version. Scripts still find them; see compat-tests/decisions. -->
+    <unnumbered.version>0.1.0-SNAPSHOT</unnumbered.version>
 
     <!-- The Kafka version whose schemas and behaviour we follow. Set only here. -->
     <kafka.version>4.4.0</kafka.version>
@@ -81,15 +85,18 @@
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC</test.jvm.args>
     <!-- Most tests end before the second compiler pays off, and it would take a core from the other fork. -->
     <test.jvm.tier>1</test.jvm.tier>
-    <!-- JVMs that run test classes side by side. FreePorts has ranges for two. -->
-    <test.forks>2</test.forks>
+    <!-- JVMs that run test classes side by side. Many tests wait, so three fill two cores. FreePorts has ranges for three. -->
+    <test.forks>3</test.forks>
     <!-- For each test method and lifecycle method without a @Timeout of its own. -->
     <test.timeout>5m</test.timeout>
     <!-- Ends a JVM whose test ignores the interrupt at its timeout. -->
     <test.fork.timeout.seconds>1800</test.fork.timeout.seconds>
     <!-- JUnit tags, see docs/internals/testing.md. -->
     <test.groups/>
-    <test.groups.excluded>slow,long</test.groups.excluded>
+    <test.groups.excluded>slow,long,benchmark</test.groups.excluded>
+    <test.output.to.file>true</test.output.to.file>
+    <!-- replay, check, record or ask; see KafkaAnswers. -->
+    <kafka.answers>replay</kafka.answers>
   </properties>
 
   <repositories>
@@ -136,6 +143,12 @@
         <groupId>io.barnabas</groupId>
         <artifactId>broker-tools</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.barnabas</groupId>
+        <artifactId>test-harness</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
@@ -405,8 +418,17 @@
             <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <!-- TestReporter prints the failures. -->
+            <printSummary>false</printSummary>
+            <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
+            <enablePropertiesElement>false</enablePropertiesElement>
             <systemPropertyVariables>
               <test.fork>${surefire.forkNumber}</test.fork>
+              <test.reports>${project.build.directory}/surefire-reports</test.reports>
+              <kafka.version>${kafka.version}</kafka.version>
+              <kafka.answers>${kafka.answers}</kafka.answers>
+              <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
             <includes>
@@ -426,8 +448,17 @@
             <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
+            <!-- TestReporter prints the failures. -->
+            <printSummary>false</printSummary>
+            <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
+            <enableOutErrElements>false</enableOutErrElements>
+            <enablePropertiesElement>false</enablePropertiesElement>
             <systemPropertyVariables>
               <test.fork>${surefire.forkNumber}</test.fork>
+              <test.reports>${project.build.directory}/failsafe-reports</test.reports>
+              <kafka.version>${kafka.version}</kafka.version>
+              <kafka.answers>${kafka.answers}</kafka.answers>
+              <junit.jupiter.tempdir.cleanup.mode.default>ON_SUCCESS</junit.jupiter.tempdir.cleanup.mode.default>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             </systemPropertyVariables>
             <groups>${test.groups}</groups>
@@ -524,6 +555,7 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- .ci/lint runs spotless:check. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.0.0</version>
@@ -542,31 +574,19 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- ./mvnw verify -Pslow runs only the tests tagged "slow". CI runs them after the others. -->
+      <!-- ./mvnw verify -Pslow runs only the tests tagged "slow". -->
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
-        <!-- Some of them stop every broker on the machine, or need both cores. -->
-        <test.forks>1</test.forks>
-        <test.jvm.tier>4</test.jvm.tier>
         <test.timeout>15m</test.timeout>
         <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
-        <test.groups.excluded>long</test.groups.excluded>
+        <test.groups.excluded>long,benchmark</test.groups.excluded>
       </properties>
     </profile>
     <profile>
@@ -578,7 +598,7 @@
         </property>
       </activation>
       <properties>
-        <test.groups.excluded>long</test.groups.excluded>
+        <test.groups.excluded>long,benchmark</test.groups.excluded>
         <test.forks>1</test.forks>
         <test.jvm.tier>4</test.jvm.tier>
         <test.timeout>15m</test.timeout>
@@ -589,12 +609,83 @@
       <!-- ./mvnw verify -Plong also runs the tests tagged "long" (soak, chaos, many seeds). -->
       <id>long</id>
       <properties>
-        <test.groups.excluded/>
-        <test.forks>1</test.forks>
+        <test.groups.excluded>benchmark</test.groups.excluded>
+        <kafka.answers>check</kafka.answers>
         <test.jvm.tier>4</test.jvm.tier>
         <test.timeout>6h</test.timeout>
         <test.fork.timeout.seconds>86400</test.fork.timeout.seconds>
       </properties>
+    </profile>
+    <profile>
+      <!-- CI: the quick tests, the slow ones, and those long ones whose turn it is. See Rotation. -->
+      <id>rotation</id>
+      <activation>
+        <property>
+          <name>rotation</name>
+        </property>
+      </activation>
+      <properties>
+        <test.groups.excluded>benchmark</test.groups.excluded>
+        <test.timeout>15m</test.timeout>
+        <test.fork.timeout.seconds>7200</test.fork.timeout.seconds>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- The later stages of CI use this build, and need its class paths. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-path</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/class-path.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- bin/test: the named classes run with all their tests, except for benchmarks. -->
+      <id>any-tag</id>
+      <properties>
+        <test.groups.excluded>benchmark</test.groups.excluded>
+        <test.forks>3</test.forks>
+        <!-- As in CI, whose failures it repeats. -->
+        <test.jvm.tier>1</test.jvm.tier>
+        <test.timeout>6h</test.timeout>
+        <test.fork.timeout.seconds>86400</test.fork.timeout.seconds>
+      </properties>
+    </profile>
+    <profile>
+      <!-- bin/release: writes target/bom.json, which lists what a module brings along. -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Tests that need a container engine. .ci/with-docker starts one. -->

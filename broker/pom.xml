@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.barnabas</groupId>
     <artifactId>barnabas</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
 
   </parent>
 
@@ -148,6 +148,10 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>test-harness</artifactId>
     </dependency>
   </dependencies>
 

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.barnabas</groupId>
     <artifactId>barnabas</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
 
   </parent>
 
@@ -86,6 +86,10 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>test-harness</artifactId>
     </dependency>
   </dependencies>
 
@@ -183,14 +187,6 @@
 
   <profiles>
     <profile>
-      <!-- The slow tests of this module wait much of the time, and stop only their own brokers. -->
-      <id>slow</id>
-      <properties>
-        <test.forks>2</test.forks>
-        <test.jvm.tier>1</test.jvm.tier>
-      </properties>
-    </profile>
-    <profile>
       <!-- bin/bench: compares Barnabas with Apache Kafka. -->
       <id>bench</id>
       <build>
@@ -208,44 +204,13 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
-                  <commandlineArgs>-Xmx2g -Dbarnabas.home=${project.basedir}/../broker/target/barnabas-${project.version}/barnabas-${project.version} -Dbench.results=${project.build.directory}/bench -cp %classpath io.barnabas.compat.bench.Bench ${bench.args}</commandlineArgs>
+                  <commandlineArgs>-Xmx2g -Dbarnabas.home=${project.basedir}/../broker/target/barnabas-${unnumbered.version}/barnabas-${unnumbered.version} -Dbench.results=${project.build.directory}/bench -cp %classpath io.barnabas.compat.bench.Bench ${bench.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- bin/faults: injects faults into a cluster of real processes. -->
-      <id>faults</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>faults</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <!-- Runs in its own namespaces, so the kernel removes networks, mounts and processes at the end. -->
-                  <executable>unshare</executable>
-                  <classpathScope>test</classpathScope>
-                  <commandlineArgs>--net --mount --pid --fork --kill-child --mount-proc ${java.home}/bin/java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dbarnabas.home=${project.basedir}/../broker/target/barnabas-${project.version}/barnabas-${project.version} -Dfaults.results=${project.build.directory}/faults ${faults.jvm.args} -cp %classpath io.barnabas.compat.faults.FaultMatrix ${faults.args}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-      <properties>
-        <faults.args/>
-        <faults.jvm.args/>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.barnabas</groupId>
     <artifactId>barnabas</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -19,6 +19,7 @@
     <maven.build.timestamp.format>yyyyMMddHHmm.ss</maven.build.timestamp.format>
     <!-- Scripts of users look for the distribution here. -->
     <distribution.directory>${project.basedir}/../target</distribution.directory>
+    <distribution.name>barnabas-${unnumbered.version}</distribution.name>
   </properties>
 
   <dependencies>
@@ -63,6 +64,10 @@
       <artifactId>kafka_2.13</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>test-harness</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>
@@ -96,24 +101,76 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Builds broker/target/barnabas-VERSION.tgz and an unpacked copy, which bin/barnabas starts. -->
+        <!-- The jars of another version would stay in the unpacked distribution, and could come first on the class path. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
+        <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
+            <id>jars-of-other-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${distribution.directory}/${distribution.name}/${distribution.name}/libs</directory>
+                  <includes>
+                    <include>broker-*.jar</include>
+                    <include>raft-metadata-*.jar</include>
+                    <include>storage-*.jar</include>
+                    <include>wire-protocol-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>*-${project.version}.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <configuration>
+          <descriptors>
+            <descriptor>src/main/assembly/distribution.xml</descriptor>
+          </descriptors>
+          <appendAssemblyId>false</appendAssemblyId>
+          <attach>false</attach>
+        </configuration>
+        <executions>
+          <execution>
+            <!-- target/barnabas-VERSION.tgz -->
+            <id>archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <formats>
+                <format>tgz</format>
+              </formats>
+              <outputDirectory>${project.basedir}/../../target</outputDirectory>
+              <finalName>barnabas-${project.version}</finalName>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The same files where the releases up to 0.3.0 had them. bin/barnabas starts the unpacked copy. -->
             <id>distribution</id>
             <phase>package</phase>
             <goals>
               <goal>single</goal>
             </goals>
             <configuration>
-              <descriptors>
-                <descriptor>src/main/assembly/distribution.xml</descriptor>
-              </descriptors>
+              <formats>
+                <format>dir</format>
+                <format>tgz</format>
+              </formats>
               <outputDirectory>${distribution.directory}</outputDirectory>
-              <finalName>barnabas-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
+              <finalName>${distribution.name}</finalName>
             </configuration>
           </execution>
         </executions>
@@ -130,7 +187,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>${distribution.directory}/barnabas-${project.version}/barnabas-${project.version}/bin/barnabas</executable>
+              <executable>${distribution.directory}/${distribution.name}/${distribution.name}/bin/barnabas</executable>
               <arguments>
                 <argument>archive</argument>
               </arguments>

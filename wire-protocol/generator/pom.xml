@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.barnabas</groupId>
     <artifactId>barnabas</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -18,6 +18,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.barnabas</groupId>
+      <artifactId>test-harness</artifactId>
     </dependency>
   </dependencies>
 

@@ -3,11 +3,6 @@
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>distribution</id>
-  <formats>
-    <format>dir</format>
-    <format>tgz</format>
-  </formats>
-  <baseDirectory>barnabas-${project.version}</baseDirectory>
   <fileSets>
     <fileSet>
       <directory>${project.basedir}/../../bin</directory>

@@ -36,7 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * send heartbeats over real connections. The test prints the results, and only checks that all brokers receive the
  * metadata.
  */
-@Tag("long")
+@Tag("benchmark")
 class ManyBrokersTest {
     private static final int BROKERS = Integer.getInteger("brokers", 50);
     private static final int TOPICS = 200;

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -216,10 +217,7 @@ class MonitoringIT {
                 Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
                         .anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))),
                 "promtool is not installed");
-        var promtool = new ProcessBuilder("promtool", "test", "rules", "src/test/resources/alerts-test.yml")
-                .redirectErrorStream(true)
-                .start();
-        var output = new String(promtool.getInputStream().readAllBytes());
-        assertEquals(0, promtool.waitFor(), output);
+        var promtool = TestProcesses.run("promtool", "test", "rules", "src/test/resources/alerts-test.yml");
+        assertEquals(0, promtool.code(), promtool.text());
     }
 }

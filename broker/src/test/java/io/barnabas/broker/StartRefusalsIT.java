@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.MetadataRequest;
@@ -64,10 +65,8 @@ class StartRefusalsIT {
             command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         }
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName(), file.toString()));
-        var process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        var process = TestProcesses.start(
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()));
         try {
             assertTrue(process.waitFor(DEADLINE_S, TimeUnit.SECONDS), () -> "it started with " + properties);
             var text = Files.readString(output).strip();

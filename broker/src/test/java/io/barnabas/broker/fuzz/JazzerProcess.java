@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import io.barnabas.harness.TestProcesses;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,11 +39,10 @@ final class JazzerProcess {
         command.addAll(List.of(limits));
         command.add(corpus.toString());
         var log = folder.resolve("jazzer.log");
-        var jazzer = new ProcessBuilder(command)
+        var jazzer = TestProcesses.start(new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                .redirectOutput(log.toFile()));
         try {
             int status = jazzer.waitFor();
             var output = new String(Files.readAllBytes(log), UTF_8);

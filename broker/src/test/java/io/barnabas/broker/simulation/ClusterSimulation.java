@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,46 +42,46 @@ class ClusterSimulation {
 
     @Test
     void oneBrokerLosesNoAcknowledgedRecords() {
-        run(Kind.ONE_BROKER, 1, FEW);
+        run(Kind.ONE_BROKER, SeedRange.of(1, FEW));
     }
 
     @Test
     void threeBrokersLoseNoAcknowledgedRecords() {
-        run(Kind.THREE_BROKERS, 1, FEW_OF_THREE);
+        run(Kind.THREE_BROKERS, SeedRange.of(1, FEW_OF_THREE));
     }
 
     @Test
     void threeBrokersKeepTransactionsWhole() {
-        run(Kind.THREE_BROKERS_WITH_TRANSACTIONS, 1, FEW_OF_THREE);
+        run(Kind.THREE_BROKERS_WITH_TRANSACTIONS, SeedRange.of(1, FEW_OF_THREE));
     }
 
     @Test
     void threeBrokersShareRecordsAmongMembers() {
-        run(Kind.THREE_BROKERS_WITH_SHARE_GROUPS, 1, FEW_OF_THREE);
+        run(Kind.THREE_BROKERS_WITH_SHARE_GROUPS, SeedRange.of(1, FEW_OF_THREE));
     }
 
     @Test
     @Tag("long")
     void nothingIsLostWithManySeeds() {
-        run(Kind.ONE_BROKER, FEW + 1, MANY);
+        run(Kind.ONE_BROKER, SeedRange.many(FEW + 1, MANY, FEW));
     }
 
     @Test
     @Tag("long")
     void threeBrokersLoseNothingWithManySeeds() {
-        run(Kind.THREE_BROKERS, FEW_OF_THREE + 1, MANY);
+        run(Kind.THREE_BROKERS, SeedRange.many(FEW_OF_THREE + 1, MANY, FEW_OF_THREE));
     }
 
     @Test
     @Tag("long")
     void threeBrokersKeepTransactionsWholeWithManySeeds() {
-        run(Kind.THREE_BROKERS_WITH_TRANSACTIONS, FEW_OF_THREE + 1, MANY);
+        run(Kind.THREE_BROKERS_WITH_TRANSACTIONS, SeedRange.many(FEW_OF_THREE + 1, MANY, FEW_OF_THREE));
     }
 
     @Test
     @Tag("long")
     void threeBrokersShareRecordsWithManySeeds() {
-        run(Kind.THREE_BROKERS_WITH_SHARE_GROUPS, FEW_OF_THREE + 1, MANY);
+        run(Kind.THREE_BROKERS_WITH_SHARE_GROUPS, SeedRange.many(FEW_OF_THREE + 1, MANY, FEW_OF_THREE));
     }
 
     @Test
@@ -92,11 +93,8 @@ class ClusterSimulation {
         }
     }
 
-    /** The system properties {@code seed}, or {@code from} and {@code seeds}, choose other seeds. */
-    private static void run(Kind kind, long from, int count) {
-        var only = Long.getLong("seed");
-        long first = only != null ? only : Long.getLong("from", from);
-        Seeds.run(first, only != null ? 1 : Integer.getInteger("seeds", count), seed -> run(kind, seed));
+    private static void run(Kind kind, SeedRange seeds) {
+        Seeds.run(seeds, seed -> run(kind, seed));
     }
 
     /** Returns a number that differs for runs that differ in any event. */

@@ -71,7 +71,7 @@ class GrowthSimulation {
 
     /** The system properties {@code brokers}, {@code partitions} and {@code restarts} choose other sizes. */
     @Test
-    @Tag("long")
+    @Tag("benchmark")
     void printFigures() {
         var sizes = Arrays.stream(System.getProperty("brokers", "5,10,20,50").split(","))
                 .map(Integer::valueOf)

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.image.PartitionImage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,14 +32,14 @@ class RepairSimulation {
 
     @Test
     void clustersRepairThemselvesAndComeToRest() {
-        int moves = run(1, FEW);
+        int moves = run(SeedRange.of(1, FEW));
         assertTrue(moves > 0 || Long.getLong("seed") != null, "No seed has moved a replica");
     }
 
     @Test
     @Tag("long")
     void clustersComeToRestWithManySeeds() {
-        System.out.println(run(FEW + 1, MANY) + " moves");
+        System.out.println(run(SeedRange.many(FEW + 1, MANY, FEW)) + " moves");
     }
 
     @Test
@@ -46,14 +47,10 @@ class RepairSimulation {
         assertEquals(run(1).events.fingerprint(), run(1).events.fingerprint());
     }
 
-    /** Returns the number of moves. The properties {@code seed}, or {@code from} and {@code seeds}, choose others. */
-    private static int run(long from, int count) {
-        var only = Long.getLong("seed");
+    /** Returns the number of moves. */
+    private static int run(SeedRange seeds) {
         var moves = new AtomicInteger();
-        Seeds.run(
-                only != null ? only : Long.getLong("from", from),
-                only != null ? 1 : Integer.getInteger("seeds", count),
-                seed -> moves.addAndGet(run(seed).moves.begun()));
+        Seeds.run(seeds, seed -> moves.addAndGet(run(seed).moves.begun()));
         return moves.get();
     }
 

@@ -7,19 +7,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
+import io.barnabas.harness.SeedRange;
+
 /** Runs a simulation with many seeds. Each run uses one thread, and as many run in parallel as there are processors. */
 final class Seeds {
     private Seeds() {}
 
     /** Stops and throws when a run fails. */
-    static void run(long first, int count, LongConsumer simulation) {
-        int threads = Math.min(count, Runtime.getRuntime().availableProcessors());
-        var next = new AtomicLong(first);
+    static void run(SeedRange seeds, LongConsumer simulation) {
+        int threads = Math.min(seeds.count(), Runtime.getRuntime().availableProcessors());
+        var next = new AtomicLong(seeds.first());
         var pool = Executors.newFixedThreadPool(threads);
         try {
             CompletableFuture.allOf(IntStream.range(0, threads)
                             .mapToObj(thread ->
-                                    CompletableFuture.runAsync(() -> runSome(next, first + count, simulation), pool))
+                                    CompletableFuture.runAsync(() -> runSome(next, seeds.end(), simulation), pool))
                             .toArray(CompletableFuture<?>[]::new))
                     .join();
         } catch (CompletionException e) {

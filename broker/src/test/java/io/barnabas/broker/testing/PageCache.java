@@ -5,6 +5,8 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Path;
 
+import io.barnabas.harness.TestProcesses;
+
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -17,7 +19,7 @@ public final class PageCache {
         assumeTrue(System.getProperty("os.name").equals("Linux"));
         var dd = new ProcessBuilder(
                 "dd", "of=" + file, "oflag=nocache", "conv=notrunc,fdatasync", "count=0", "status=none");
-        assumeTrue(dd.start().waitFor() == 0);
+        assumeTrue(TestProcesses.run(dd).code() == 0);
         assumeFalse(has(file, 0, 1));
     }
 

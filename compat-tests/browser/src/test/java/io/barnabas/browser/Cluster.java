@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.barnabas.harness.TestProcesses;
+
 /** A cluster on this machine, started by {@code barnabas cluster start} from the distribution that the build made. */
 final class Cluster implements AutoCloseable {
     private static final Path BUILD = Path.of("../../broker/target");
-    private static final long COMMAND_S = 120;
 
     private final Path data;
     private final int nodes;
@@ -44,11 +44,7 @@ final class Cluster implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(program().toString(), "cluster"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--data", data.toString()));
-        var process = new ProcessBuilder(command).inheritIO().start();
-        if (!process.waitFor(COMMAND_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
-            process.destroy();
-            throw new IllegalStateException(String.join(" ", command) + " failed; its output is above");
-        }
+        TestProcesses.succeed(new ProcessBuilder(command));
     }
 
     private static Path program() throws IOException {

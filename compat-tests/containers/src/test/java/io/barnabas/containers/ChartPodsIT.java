@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
+import io.barnabas.harness.TestProcesses;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -209,10 +210,9 @@ class ChartPodsIT {
     /** Returns the number of records, all of which were acknowledged. */
     private int produceDuring(Executable changes) throws Throwable {
         var log = dir.resolve("producer.log");
-        var producer = new ProcessBuilder(asClient("produce", "orders"))
+        var producer = TestProcesses.start(new ProcessBuilder(asClient("produce", "orders"))
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                .redirectOutput(log.toFile()));
         var isDone = new AtomicBoolean();
         var writing = new FutureTask<>(() -> write(producer.outputWriter(UTF_8), isDone));
         new Thread(writing, "records").start();

@@ -2,7 +2,6 @@ package io.barnabas.containers;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.harness.TestProcesses;
 import org.testcontainers.utility.DockerImageName;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -59,11 +59,10 @@ final class Compose implements AutoCloseable {
     }
 
     private Answer answer(List<String> command) throws IOException {
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        var builder = new ProcessBuilder(command);
         builder.environment().put("KAFKA_IMAGE", image);
-        var process = builder.start();
-        var text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Answer(process.onExit().join().exitValue(), text.strip());
+        var exit = TestProcesses.run(builder);
+        return new Answer(exit.code(), exit.text().strip());
     }
 
     /** Runs a command of Compose, which must succeed, and returns its output. */

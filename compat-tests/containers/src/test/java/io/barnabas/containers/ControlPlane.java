@@ -26,6 +26,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.barnabas.harness.TestProcesses;
 import org.awaitility.Awaitility;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -119,7 +120,7 @@ final class ControlPlane implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve(words[0] + ".log").toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
-        processes.put(words[0], builder.start());
+        processes.put(words[0], TestProcesses.start(builder));
     }
 
     private boolean isReady() throws InterruptedException {

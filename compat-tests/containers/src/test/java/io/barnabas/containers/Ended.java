@@ -7,17 +7,16 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.barnabas.harness.TestProcesses;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** The exit code of a program, and what it wrote to both of its outputs. */
 record Ended(int code, String text) {
     static Ended run(List<String> command) throws IOException {
-        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        var text = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Ended(process.onExit().join().exitValue(), text.strip());
+        var exit = TestProcesses.run(new ProcessBuilder(command));
+        return new Ended(exit.code(), exit.text().strip());
     }
 
     static Ended run(String... command) throws IOException {

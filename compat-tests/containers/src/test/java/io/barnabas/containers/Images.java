@@ -4,9 +4,9 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.regex.Pattern;
 
+import io.barnabas.harness.TestProcesses;
 import org.testcontainers.utility.DockerImageName;
 
 /** Builds each image under test once per run. {@code -Dimage=NAME} tests an existing image instead. */
@@ -69,13 +69,6 @@ final class Images {
 
     /** Runs a command in the project's root directory. Its output appears in the output of the test. */
     static void run(String... command) throws IOException, InterruptedException {
-        int code = new ProcessBuilder(command)
-                .directory(PROJECT.toFile())
-                .inheritIO()
-                .start()
-                .waitFor();
-        if (code != 0) {
-            throw new IOException(Arrays.toString(command) + " ended with exit code " + code);
-        }
+        System.out.print(TestProcesses.succeed(new ProcessBuilder(command).directory(PROJECT.toFile())));
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -128,10 +129,9 @@ class RecreatedContainersIT {
                 "--bootstrap-server=" + SERVERS,
                 "--topic=" + TOPIC));
         command.addAll(List.of(options));
-        var client = new ProcessBuilder(command)
+        var client = TestProcesses.start(new ProcessBuilder(command)
                 .redirectOutput(dir.resolve(name + ".out").toFile())
-                .redirectError(dir.resolve(name + ".err").toFile())
-                .start();
+                .redirectError(dir.resolve(name + ".err").toFile()));
         clients.add(client);
         return client;
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
+import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -88,7 +89,7 @@ class SecuredImageIT {
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", store.toString()));
         command.addAll(List.of(("-genkeypair -keyalg EC -dname CN=kafka -ext san=dns:localhost -storepass " + PASSWORD)
                 .split(" ", -1)));
-        assertEquals(0, new ProcessBuilder(command).inheritIO().start().waitFor());
+        TestProcesses.succeed(new ProcessBuilder(command));
         return store;
     }
 

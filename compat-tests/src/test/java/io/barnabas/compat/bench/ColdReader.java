@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
+import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
@@ -58,9 +59,8 @@ final class ColdReader {
                 topic,
                 Integer.toString(partitions),
                 Long.toString(records)));
-        var reader = new ColdReader(new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start());
+        var reader = new ColdReader(
+                TestProcesses.start(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD)));
         if (reader.said.readLine() == null) {
             throw new IllegalStateException("the reader of cold data has ended by itself");
         }
@@ -137,14 +137,9 @@ final class ColdReader {
                             path -> path.getParent().getFileName().toString().startsWith(topic + "-")
                                     && path.toString().endsWith(".log"))
                     .toList()) {
-                new ProcessBuilder(
-                                "dd", "of=" + file, "oflag=nocache", "conv=notrunc,fdatasync", "count=0", "status=none")
-                        .redirectErrorStream(true)
-                        .start()
-                        .waitFor();
+                TestProcesses.run(
+                        "dd", "of=" + file, "oflag=nocache", "conv=notrunc,fdatasync", "count=0", "status=none");
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

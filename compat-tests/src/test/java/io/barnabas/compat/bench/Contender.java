@@ -2,7 +2,6 @@ package io.barnabas.compat.bench;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.mirror.Side;
+import io.barnabas.harness.TestProcesses;
 
 /**
  * One of the two products in the comparison: a broker, or a cluster of three nodes, with the JVM options of its own
@@ -155,11 +155,8 @@ final class Contender implements AutoCloseable {
 
     /** The size of the objects that the first node still uses after a full collection. */
     double liveHeapMib() throws IOException {
-        var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        var process = new ProcessBuilder(jcmd, Long.toString(nodes.get(0).pid()), "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        var histogram = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var histogram = TestProcesses.succeed(
+                TestProcesses.ofJdk("jcmd"), Long.toString(nodes.get(0).pid()), "GC.class_histogram");
         var total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(histogram);
         if (!total.find()) {
             throw new IOException("jcmd did not print the size of the heap: " + histogram);

@@ -9,10 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.KafkaAnswers;
+import io.barnabas.harness.TestProcesses;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -40,7 +43,10 @@ class ClientVersionsIT {
 
     @BeforeAll
     static void start() {
-        brokers = BrokerPair.started(folder.resolve("brokers"), Map.of("offsets.topic.num.partitions", "1"));
+        brokers = BrokerPair.started(
+                KafkaAnswers.of(ClientVersionsIT.class),
+                folder.resolve("brokers"),
+                Map.of("offsets.topic.num.partitions", "1"));
     }
 
     @AfterAll
@@ -61,7 +67,8 @@ class ClientVersionsIT {
         return clients.stream().map(client -> {
             String name = client.getFileName().toString();
             return limited(name, () -> {
-                var printed = brokers.both(broker -> run(client, ClientTour.class, broker, nameOf(client)));
+                var printed = printed(
+                        "tour-" + nameOf(client), broker -> run(client, ClientTour.class, broker, nameOf(client)));
                 assertEquals(printed.get(0), printed.get(1));
                 assertTrue(printed.get(1).startsWith("client: " + name + "\n"), printed.get(1));
             });
@@ -73,7 +80,7 @@ class ClientVersionsIT {
     Stream<DynamicTest> aTransactionIsCommittedByAnotherProcess() {
         return Stream.of(OtherClient.jar("3.9.2"), OtherClient.current())
                 .map(client -> limited(client.getFileName().toString(), () -> {
-                    var printed = brokers.both(broker -> {
+                    var printed = printed("commit-" + nameOf(client), broker -> {
                         var identity = run(client, TwoPhaseCommit.class, broker, "txn-" + nameOf(client));
                         return run(
                                 client,
@@ -85,6 +92,12 @@ class ClientVersionsIT {
                     assertEquals(printed.get(0), printed.get(1));
                     assertTrue(printed.get(1).contains("first: committed\n"), printed.get(1));
                 }));
+    }
+
+    /** The output with Kafka, and that with Barnabas. */
+    private static List<String> printed(String scenario, Function<ChildBroker, String> program) {
+        var results = brokers.play(scenario, broker -> List.of(program.apply(broker)));
+        return List.of(results.kafka().get(0), results.peer().get(0));
     }
 
     private static String nameOf(Path client) {
@@ -100,10 +113,8 @@ class ClientVersionsIT {
         try {
             Path out = folder.resolve(name + ".out");
             Path err = folder.resolve(name + ".err");
-            var process = new ProcessBuilder(command)
-                    .redirectOutput(out.toFile())
-                    .redirectError(err.toFile())
-                    .start();
+            var process = TestProcesses.start(
+                    new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile()));
             boolean ended = process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS);
             process.destroyForcibly();
             assertTrue(ended && process.exitValue() == 0, () -> read(out) + read(err));

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -13,40 +14,54 @@ import java.util.stream.Stream;
 
 /**
  * Runs Apache Kafka and another product with the same settings. Requests are sent to both at the same time, so that a
- * test waits only once for a timeout. {@code -Dpeer=APACHE_KAFKA} compares Kafka with itself.
+ * test waits only once for a timeout. Kafka is left out if its {@link KafkaAnswers} are replayed. {@code
+ * -Dpeer=APACHE_KAFKA} compares Kafka with itself.
  */
 public final class BrokerPair implements AutoCloseable {
+    public static final Product PEER = Product.valueOf(System.getProperty("peer", "BARNABAS"));
+
     private static final Executor THREADS = task -> new Thread(task, "broker-pair").start();
 
+    private final KafkaAnswers answers;
+    /** Null if it is left out. */
     private final ChildCluster kafka;
+
     private final ChildCluster peer;
 
-    private BrokerPair(ChildCluster kafka, ChildCluster peer) {
+    private BrokerPair(KafkaAnswers answers, ChildCluster kafka, ChildCluster peer) {
+        this.answers = answers;
         this.kafka = kafka;
         this.peer = peer;
     }
 
     public static BrokerPair started(Path home, Map<String, String> settings) {
-        return started(home, SetUp.ONE_NODE, settings);
-    }
-
-    public static BrokerPair started(Path home, SetUp setUp, Map<String, String> settings) {
-        return started(home, setUp, settings, Extras.NONE);
+        return started(home, SetUp.ONE_NODE, settings, Extras.NONE);
     }
 
     public static BrokerPair started(Path home, SetUp setUp, Map<String, String> settings, Extras extras) {
-        var product = Product.valueOf(System.getProperty("peer", "BARNABAS"));
+        return started(KafkaAnswers.NOT_RECORDED, home, setUp, settings, extras);
+    }
+
+    public static BrokerPair started(KafkaAnswers answers, Path home, Map<String, String> settings) {
+        return started(answers, home, SetUp.ONE_NODE, settings, Extras.NONE);
+    }
+
+    public static BrokerPair started(
+            KafkaAnswers answers, Path home, SetUp setUp, Map<String, String> settings, Extras extras) {
+        if (!answers.needsKafka()) {
+            return new BrokerPair(answers, null, started(PEER, home.resolve("peer"), setUp, settings, extras));
+        }
         var theirs = CompletableFuture.supplyAsync(
                 () -> started(Product.APACHE_KAFKA, home.resolve("kafka"), setUp, settings, extras), THREADS);
         ChildCluster ours;
         try {
-            ours = started(product, home.resolve("peer"), setUp, settings, extras);
+            ours = started(PEER, home.resolve("peer"), setUp, settings, extras);
         } catch (RuntimeException e) {
             theirs.join().close();
             throw e;
         }
         try {
-            return new BrokerPair(theirs.join(), ours);
+            return new BrokerPair(answers, theirs.join(), ours);
         } catch (CompletionException e) {
             ours.close();
             throw e;
@@ -69,6 +84,27 @@ public final class BrokerPair implements AutoCloseable {
         return List.of(theirs.join(), ours);
     }
 
+    /** Runs a scenario whose results from Kafka may be replayed. */
+    public KafkaAnswers.Both play(String scenario, Function<ChildBroker, List<String>> script) {
+        var theirs = CompletableFuture.supplyAsync(() -> answers.get(scenario, () -> script.apply(kafka())), THREADS);
+        var ours = script.apply(peer());
+        return new KafkaAnswers.Both(theirs.join(), ours);
+    }
+
+    public KafkaAnswers answers() {
+        return answers;
+    }
+
+    /** The other product, and before it Kafka if it runs. */
+    public List<ChildBroker> running() {
+        return kafka == null ? List.of(peer()) : List.of(kafka(), peer());
+    }
+
+    /** The results of the {@link #running} brokers. */
+    public <T> List<T> each(Function<ChildBroker, T> question) {
+        return kafka == null ? List.of(question.apply(peer())) : both(question);
+    }
+
     public ChildBroker kafka() {
         return kafka.node(1);
     }
@@ -79,6 +115,6 @@ public final class BrokerPair implements AutoCloseable {
 
     @Override
     public void close() {
-        Stream.of(kafka, peer).forEach(ChildCluster::close);
+        Stream.of(kafka, peer).filter(Objects::nonNull).forEach(ChildCluster::close);
     }
 }

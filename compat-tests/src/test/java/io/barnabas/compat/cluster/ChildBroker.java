@@ -25,6 +25,7 @@ import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.testing.FreePorts;
 
 /**
@@ -358,10 +359,9 @@ public final class ChildBroker implements AutoCloseable {
                 ? product.command(configFile(), withClassArchive(), keepsLog)
                 : Product.commandOfDistribution(distribution, configFile(), jvmOptions);
         command.command().addAll(0, launcher);
-        process = command.directory(home.toFile())
+        process = TestProcesses.start(command.directory(home.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()))
-                .start();
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile())));
     }
 
     private List<String> withClassArchive() throws IOException {
@@ -437,11 +437,7 @@ public final class ChildBroker implements AutoCloseable {
     }
 
     private void signal(String name) throws IOException {
-        var kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start();
-        await(kill);
-        if (kill.exitValue() != 0) {
-            throw new IOException("process " + pid() + " did not get SIG" + name);
-        }
+        TestProcesses.succeed("kill", "-" + name, Long.toString(pid()));
     }
 
     /** Waits until the process has ended, and returns its exit code. */

@@ -3,7 +3,6 @@ package io.barnabas.compat.cluster;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.protocol.Uuid;
 import kafka.tools.StorageTool;
 import org.apache.kafka.metadata.storage.Formatter;
@@ -219,16 +219,7 @@ public enum Product {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath(false), tool));
         command.addAll(arguments);
-        var format = new ProcessBuilder(command).redirectErrorStream(true).start();
-        var output = new String(format.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        try {
-            if (format.waitFor() != 0) {
-                throw new IOException(this + " could not format: " + output);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        TestProcesses.succeed(new ProcessBuilder(command));
     }
 
     String classPath(boolean keepsLog) {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Extras;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import io.barnabas.compat.differential.GuardedCluster.Listener;
 import io.barnabas.compat.differential.GuardedRequests.Subjects;
@@ -93,12 +94,13 @@ class AuthorizationIT {
         }
         var extras =
                 Extras.NONE.withListener("PLAINTEXT", "SASL_PLAINTEXT").withListener("CONTROLLER", "SASL_PLAINTEXT");
-        pair = BrokerPair.started(home, SetUp.SEPARATE_CONTROLLER, settings(users), extras);
-        var clusters = pair.both(broker -> new GuardedCluster(users, broker.port(), broker.controllerPort()));
-        CLUSTERS.put(pair.kafka(), clusters.get(0));
-        CLUSTERS.put(pair.peer(), clusters.get(1));
-        Stream.of(Listener.values())
-                .forEach(listener -> APIS.put(listener, clusters.get(1).apis(listener)));
+        pair = BrokerPair.started(
+                KafkaAnswers.of(AuthorizationIT.class), home, SetUp.SEPARATE_CONTROLLER, settings(users), extras);
+        var clusters = pair.each(broker -> new GuardedCluster(users, broker.port(), broker.controllerPort()));
+        for (int i = 0; i < clusters.size(); i++) {
+            CLUSTERS.put(pair.running().get(i), clusters.get(i));
+        }
+        Stream.of(Listener.values()).forEach(listener -> APIS.put(listener, ours().apis(listener)));
     }
 
     private static Map<String, String> settings(Users users) {
@@ -154,7 +156,7 @@ class AuthorizationIT {
     @Test
     @Order(1)
     void aUserWithFewRightsGetsKafkasAnswers() {
-        assertAlike(cluster -> Stream.of(
+        assertAlike("few-rights", cluster -> Stream.of(
                         cluster.named(SECRET, SECRET, SECRET),
                         cluster.named(SECRET, GROUP, TRANSACTION),
                         cluster.named(TOPIC, GROUP, TRANSACTION),
@@ -168,8 +170,9 @@ class AuthorizationIT {
     void aRefusedProducerWithoutAcksIsDisconnected() {
         var request = Session.produce(TOPIC, 0, 0, Session.records(Compression.NONE, "a"));
         var closed = "the broker closed the connection without a response";
-        assertEquals(List.of(closed, closed), pair.both(broker -> CLUSTERS.get(broker)
-                .ask(FEW, Listener.BROKER, request, 9)));
+        for (var cluster : CLUSTERS.values()) {
+            assertEquals(closed, cluster.ask(FEW, Listener.BROKER, request, 9));
+        }
     }
 
     @Test
@@ -211,7 +214,7 @@ class AuthorizationIT {
     @Order(2)
     void eachApiNeedsExactlyTheRightsThatItNeedsInKafka() throws IOException {
         var flaws = new ConcurrentSkipListSet<String>();
-        assertAlike(cluster -> {
+        assertAlike("exact-rights", cluster -> {
             var lines = new ArrayList<String>();
             for (var listener : Listener.values()) {
                 for (var request : requests(cluster.ofMatrix(listener), listener)) {
@@ -323,9 +326,9 @@ class AuthorizationIT {
         return CLUSTERS.get(pair.peer());
     }
 
-    private static void assertAlike(Function<GuardedCluster, List<String>> scenario) {
-        var lines = pair.both(broker -> scenario.apply(CLUSTERS.get(broker)));
-        System.out.println("Compared " + lines.get(0).size() + " responses");
-        assertEquals("", Transcript.difference(lines.get(0), lines.get(1)));
+    private static void assertAlike(String name, Function<GuardedCluster, List<String>> scenario) {
+        var results = pair.play(name, broker -> scenario.apply(CLUSTERS.get(broker)));
+        System.out.println("Compared " + results.kafka().size() + " responses");
+        assertEquals("", Transcript.difference(results));
     }
 }

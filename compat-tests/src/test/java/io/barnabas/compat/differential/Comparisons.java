@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.BrokerPair;
+import io.barnabas.compat.cluster.Extras;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
@@ -36,12 +38,14 @@ final class Comparisons {
             "group.consumer.min.heartbeat.interval.ms", "100",
             "transaction.abort.timed.out.transaction.cleanup.interval.ms", "20");
 
+    private final KafkaAnswers answers;
     private final Path home;
     private final SetUp setUp;
     private final Map<Map<String, String>, CompletableFuture<BrokerPair>> pairs = new HashMap<>();
     private int pairsStarted;
 
-    Comparisons(Path home, SetUp setUp) {
+    Comparisons(KafkaAnswers answers, Path home, SetUp setUp) {
+        this.answers = answers;
         this.home = home;
         this.setUp = setUp;
     }
@@ -57,10 +61,12 @@ final class Comparisons {
                 .toList();
         return IntStream.range(0, wanted.size())
                 .mapToObj(i -> limited(wanted.get(i).name(), () -> {
-                    var lines = pair(wanted.subList(i, wanted.size()))
-                            .both(broker -> wanted.get(i).transcriptOn(broker).lines());
-                    assertEquals("", Transcript.difference(lines.get(0), lines.get(1)));
-                    whenEqual.accept(wanted.get(i), lines.get(0));
+                    var scenario = wanted.get(i);
+                    var results = pair(wanted.subList(i, wanted.size()))
+                            .play(scenario.name(), broker -> scenario.transcriptOn(broker)
+                                    .lines());
+                    assertEquals("", Transcript.difference(results));
+                    whenEqual.accept(scenario, results.kafka());
                 }))
                 .onClose(() -> pairs.values().forEach(Comparisons::close));
     }
@@ -82,7 +88,8 @@ final class Comparisons {
         all.putAll(settings);
         var folder = home.resolve("pair-" + ++pairsStarted);
         return CompletableFuture.supplyAsync(
-                () -> BrokerPair.started(folder, setUp, all), task -> new Thread(task, "next-brokers").start());
+                () -> BrokerPair.started(answers, folder, setUp, all, Extras.NONE),
+                task -> new Thread(task, "next-brokers").start());
     }
 
     /** If the brokers did not start, the tests that needed them have failed already. */

@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -286,15 +286,8 @@ class CordonedLogDirsIT {
     }
 
     private void compare(String name, Script script) {
-        var product = Product.valueOf(System.getProperty("peer", "BARNABAS"));
-        var theirs = CompletableFuture.supplyAsync(
-                () -> lines(Product.APACHE_KAFKA, name, script), task -> new Thread(task, "kafka").start());
-        var ours = lines(product, name, script);
-        var kafkas = theirs.join();
-        if (Boolean.getBoolean("show")) {
-            kafkas.forEach(System.out::println);
-        }
-        assertEquals("", Transcript.difference(kafkas, ours));
+        var results = KafkaAnswers.of(getClass()).play(name, product -> lines(product, name, script));
+        assertEquals("", Transcript.difference(results));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.junit.jupiter.api.DynamicTest;
@@ -47,11 +48,12 @@ class DifferentialIT {
 
     @TestFactory
     Stream<DynamicTest> sameAnswers() {
-        var comparisons = new Comparisons(home, SetUp.ONE_NODE).of(withoutGroups(), (scenario, lines) -> {
-            if (scenario.name().startsWith("txn-")) {
-                lines.forEach(line -> COMPARED.add(line.split(":", 2)[0]));
-            }
-        });
+        var comparisons = new Comparisons(KafkaAnswers.of(getClass()), home, SetUp.ONE_NODE)
+                .of(withoutGroups(), (scenario, lines) -> {
+                    if (scenario.name().startsWith("txn-")) {
+                        lines.forEach(line -> COMPARED.add(line.split(":", 2)[0]));
+                    }
+                });
         return Comparisons.WANTED.pattern().isEmpty()
                 ? Stream.concat(
                         comparisons,

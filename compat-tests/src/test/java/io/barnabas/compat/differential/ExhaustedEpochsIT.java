@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 import io.barnabas.compat.cluster.BrokerPair;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,12 +49,12 @@ class ExhaustedEpochsIT {
                         client.describe();
                     }
                 }));
-        try (var brokers = BrokerPair.started(home, Map.of())) {
-            var played = brokers.both(broker -> scenarios.parallelStream()
+        try (var brokers = BrokerPair.started(KafkaAnswers.of(ExhaustedEpochsIT.class), home, Map.of())) {
+            var played = brokers.play("last-epochs", broker -> scenarios.parallelStream()
                     .flatMap(
                             scenario -> withOwnIds(scenario.transcriptOn(broker).lines()).stream())
                     .toList());
-            assertEquals("", Transcript.difference(played.get(0), played.get(1)));
+            assertEquals("", Transcript.difference(played));
         }
     }
 

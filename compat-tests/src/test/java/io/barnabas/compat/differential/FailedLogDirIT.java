@@ -4,10 +4,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
@@ -45,15 +45,8 @@ class FailedLogDirIT {
 
     @Test
     void aDirectoryFailsAndIsRepaired() {
-        var product = Product.valueOf(System.getProperty("peer", "BARNABAS"));
-        var theirs = CompletableFuture.supplyAsync(
-                () -> lines(Product.APACHE_KAFKA), task -> new Thread(task, "kafka").start());
-        var ours = lines(product);
-        var kafkas = theirs.join();
-        if (Boolean.getBoolean("show")) {
-            kafkas.forEach(System.out::println);
-        }
-        assertEquals("", Transcript.difference(kafkas, ours));
+        var results = KafkaAnswers.of(getClass()).play("failure-and-repair", product -> lines(product));
+        assertEquals("", Transcript.difference(results));
     }
 
     private List<String> lines(Product product) {

@@ -3,6 +3,7 @@ package io.barnabas.compat.differential;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -15,6 +16,7 @@ class GroupDifferentialIT {
 
     @TestFactory
     Stream<DynamicTest> sameAnswers() {
-        return new Comparisons(home, SetUp.ONE_NODE).of(DifferentialIT.groupScenarios(), (scenario, lines) -> {});
+        return new Comparisons(KafkaAnswers.of(getClass()), home, SetUp.ONE_NODE)
+                .of(DifferentialIT.groupScenarios(), (scenario, lines) -> {});
     }
 }

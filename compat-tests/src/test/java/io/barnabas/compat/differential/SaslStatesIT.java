@@ -19,6 +19,7 @@ import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.ScramLogin;
 import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.Extras;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
@@ -84,7 +85,7 @@ class SaslStatesIT {
                 .withListener(RENEWING, "SASL_PLAINTEXT")
                 .withScramUser(SCRAM, "alice", "secret")
                 .withScramUser("SCRAM-SHA-512", "alice", "secret");
-        pair = BrokerPair.started(home, SetUp.ONE_NODE, settings, extras);
+        pair = BrokerPair.started(KafkaAnswers.of(SaslStatesIT.class), home, SetUp.ONE_NODE, settings, extras);
     }
 
     @AfterAll
@@ -116,7 +117,7 @@ class SaslStatesIT {
         cases.put("a handshake of the future", c -> c.inVersion(new SaslHandshakeRequest().mechanism(PLAIN), 1, 2));
         cases.put("an unknown mechanism", c -> c.handshake("GSSAPI", 1).handshake(PLAIN, 1));
         cases.put("a mechanism in lower case", c -> c.handshake("plain", 0).handshake(PLAIN, 0));
-        return compare(LASTING, cases);
+        return compare("beforeTheHandshake", LASTING, cases);
     }
 
     @TestFactory
@@ -149,7 +150,7 @@ class SaslStatesIT {
         cases.put("SCRAM with a wrong password", c -> c.scram(named("alice"), nonce -> nonce)
                 .work());
         cases.put("a malformed bearer token", c -> c.handshake(BEARER, 1).token("n,,"));
-        return compare(LASTING, cases);
+        return compare("duringTheLogin", LASTING, cases);
     }
 
     @TestFactory
@@ -158,7 +159,7 @@ class SaslStatesIT {
         cases.put("a handshake", c -> c.logIn(GOOD).handshake(PLAIN, 1).work());
         cases.put("SaslAuthenticate", c -> c.logIn(GOOD).token(GOOD).work());
         cases.put("ApiVersions", c -> c.logIn(GOOD).versions("app", 3).versions("app", 3));
-        return compare(LASTING, cases);
+        return compare("afterTheLogin", LASTING, cases);
     }
 
     @TestFactory
@@ -180,18 +181,24 @@ class SaslStatesIT {
         cases.put("and giving up", c -> c.logIn(GOOD).handshake(PLAIN, 1).work().work());
         cases.put("not at all", c -> c.scram(new ScramLogin(Scram.SHA_512, "alice", "secret"), nonce -> nonce)
                 .workUntilClosed());
-        return compare(RENEWING, cases);
+        return compare("loggingInAgain", RENEWING, cases);
     }
 
     @Test
     void unlikeKafkaTheBrokerAcceptsOldLibrdkafkaAndHidesWhichUsersExist() {
-        var ofOldClient = both(
-                LASTING, c -> c.scram(ALICE, nonce -> ScramLogin.NONCE + nonce).work());
-        assertEquals(both(LASTING, c -> c.scram(ALICE, nonce -> nonce).work()).get(0), ofOldClient.get(1));
+        var ofOldClient = both("old client", LASTING, c -> c.scram(ALICE, nonce -> ScramLogin.NONCE + nonce)
+                .work());
+        assertEquals(
+                both("new client", LASTING, c -> c.scram(ALICE, nonce -> nonce).work())
+                        .get(0),
+                ofOldClient.get(1));
         assertNotEquals(ofOldClient.get(0), ofOldClient.get(1));
 
-        var ofUnknownUser = both(LASTING, c -> c.scram(named("nobody"), nonce -> nonce));
-        assertEquals(both(LASTING, c -> c.scram(named("alice"), nonce -> nonce)).get(0), ofUnknownUser.get(1));
+        var ofUnknownUser = both("unknown user", LASTING, c -> c.scram(named("nobody"), nonce -> nonce));
+        assertEquals(
+                both("known user", LASTING, c -> c.scram(named("alice"), nonce -> nonce))
+                        .get(0),
+                ofUnknownUser.get(1));
         assertNotEquals(ofUnknownUser.get(0), ofUnknownUser.get(1));
     }
 
@@ -212,16 +219,16 @@ class SaslStatesIT {
         return token.replace('|', '\0').getBytes(UTF_8);
     }
 
-    private static Stream<DynamicTest> compare(String listener, Map<String, Script> cases) {
+    private static Stream<DynamicTest> compare(String state, String listener, Map<String, Script> cases) {
         return cases.entrySet().stream()
                 .map(entry -> dynamicTest(entry.getKey(), () -> {
-                    var seen = both(listener, entry.getValue());
+                    var seen = both(state + " " + entry.getKey(), listener, entry.getValue());
                     assertEquals(seen.get(0), seen.get(1));
                 }));
     }
 
-    private static List<List<String>> both(String listener, Script script) {
-        return pair.both(broker -> {
+    private static List<List<String>> both(String name, String listener, Script script) {
+        var results = pair.play(name, broker -> {
             var seen = new ArrayList<String>();
             try (var client = new RawClient(broker.port(listener))) {
                 script.play(new Talk(client, seen));
@@ -232,6 +239,7 @@ class SaslStatesIT {
             }
             return seen;
         });
+        return List.of(results.kafka(), results.peer());
     }
 
     private interface Script {

@@ -6,6 +6,7 @@ import java.util.function.ObjIntConsumer;
 
 import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.Extras;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.junit.jupiter.api.AfterAll;
@@ -35,7 +36,11 @@ class SecurityAdminIT {
     @BeforeAll
     static void start(@TempDir Path home) {
         brokers = BrokerPair.started(
-                home, SetUp.ONE_NODE, SETTINGS, Extras.NONE.withListener(SecuritySteps.USERS, "SASL_PLAINTEXT"));
+                KafkaAnswers.of(SecurityAdminIT.class),
+                home,
+                SetUp.ONE_NODE,
+                SETTINGS,
+                Extras.NONE.withListener(SecuritySteps.USERS, "SASL_PLAINTEXT"));
     }
 
     @AfterAll
@@ -46,36 +51,37 @@ class SecurityAdminIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void acls(boolean onController) {
-        compare(ApiMessageType.CREATE_ACLS, onController, AclScenarios::filters);
-        compare(ApiMessageType.CREATE_ACLS, onController, AclScenarios::badInput);
+        compare("Acl-filters", ApiMessageType.CREATE_ACLS, onController, AclScenarios::filters);
+        compare("Acl-badInput", ApiMessageType.CREATE_ACLS, onController, AclScenarios::badInput);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void quotas(boolean onController) {
-        compare(ApiMessageType.ALTER_CLIENT_QUOTAS, onController, QuotaScenarios::filters);
-        compare(ApiMessageType.ALTER_CLIENT_QUOTAS, onController, QuotaScenarios::badInput);
+        compare("Quota-filters", ApiMessageType.ALTER_CLIENT_QUOTAS, onController, QuotaScenarios::filters);
+        compare("Quota-badInput", ApiMessageType.ALTER_CLIENT_QUOTAS, onController, QuotaScenarios::badInput);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void scramUsers(boolean onController) {
-        compare(ApiMessageType.ALTER_USER_SCRAM_CREDENTIALS, onController, UserScenarios::scram);
+        compare("User-scram", ApiMessageType.ALTER_USER_SCRAM_CREDENTIALS, onController, UserScenarios::scram);
     }
 
     @Test
     void tokenLifetimes() {
-        compare(ApiMessageType.CREATE_DELEGATION_TOKEN, false, UserScenarios::tokenLifetimes);
+        compare("User-tokenLifetimes", ApiMessageType.CREATE_DELEGATION_TOKEN, false, UserScenarios::tokenLifetimes);
     }
 
     @Test
     void tokenRights() {
-        compare(ApiMessageType.DESCRIBE_DELEGATION_TOKEN, true, UserScenarios::tokenRights);
+        compare("User-tokenRights", ApiMessageType.DESCRIBE_DELEGATION_TOKEN, true, UserScenarios::tokenRights);
     }
 
     /** Runs a scenario once for each version of an API. */
-    private static void compare(ApiMessageType api, boolean onController, ObjIntConsumer<SecuritySteps> scenario) {
-        var lines = brokers.both(broker -> {
+    private static void compare(
+            String name, ApiMessageType api, boolean onController, ObjIntConsumer<SecuritySteps> scenario) {
+        var lines = brokers.play(name + (onController ? "-controller" : "-broker"), broker -> {
             try (var steps = new SecuritySteps(broker, onController)) {
                 for (int version : Session.versions(api)) {
                     scenario.accept(steps, version);
@@ -83,6 +89,6 @@ class SecurityAdminIT {
                 return steps.lines();
             }
         });
-        assertEquals("", Transcript.difference(lines.get(0), lines.get(1)));
+        assertEquals("", Transcript.difference(lines));
     }
 }

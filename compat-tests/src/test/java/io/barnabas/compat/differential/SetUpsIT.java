@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import io.barnabas.compat.programs.InThisJvm;
 import org.junit.jupiter.api.DynamicTest;
@@ -51,6 +52,6 @@ class SetUpsIT {
 
     private Stream<DynamicTest> compare(SetUp setUp, List<Scenario> scenarios) {
         InThisJvm.quiet();
-        return new Comparisons(home, setUp).of(scenarios, (scenario, lines) -> {});
+        return new Comparisons(KafkaAnswers.NOT_RECORDED, home, setUp).of(scenarios, (scenario, lines) -> {});
     }
 }

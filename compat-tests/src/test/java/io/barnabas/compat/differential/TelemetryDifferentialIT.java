@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.SetUp;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +30,7 @@ class TelemetryDifferentialIT {
         });
         endpoint.start();
         var url = "http://127.0.0.1:" + endpoint.getAddress().getPort();
-        return new Comparisons(home, SetUp.ONE_NODE)
+        return new Comparisons(KafkaAnswers.of(getClass()), home, SetUp.ONE_NODE)
                 .of(TelemetryScenarios.all(url), (scenario, lines) -> {})
                 .onClose(() -> endpoint.stop(0));
     }

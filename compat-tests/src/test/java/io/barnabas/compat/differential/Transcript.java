@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.OwnKeys;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
@@ -192,6 +193,10 @@ public final class Transcript {
             result = result.replace(alias.getKey(), alias.getValue());
         }
         return result;
+    }
+
+    static String difference(KafkaAnswers.Both results) {
+        return difference(results.kafka(), results.peer());
     }
 
     /** The lines that differ, Kafka's first; empty if there are none. */

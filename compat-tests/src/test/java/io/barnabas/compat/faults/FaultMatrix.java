@@ -13,6 +13,7 @@ import java.util.Optional;
 
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.programs.InThisJvm;
+import io.barnabas.harness.Rotation;
 
 /**
  * The program behind {@code bin/faults}. It causes each fault on each target in a cluster of three nodes, while clients
@@ -53,9 +54,7 @@ public final class FaultMatrix {
         }
         boolean again = words.remove("--again");
         boolean isSecure = words.remove("--secure");
-        var selected = Combination.all().stream()
-                .filter(combination -> words.isEmpty() || words.stream().anyMatch(combination.toString()::contains))
-                .toList();
+        var selected = select(words, isSecure);
         if (selected.isEmpty()) {
             System.err.println("faults: No combination has one of these words in its name: " + words);
             Files.delete(home);
@@ -79,6 +78,24 @@ public final class FaultMatrix {
         System.exit(exitCode);
     }
 
+    /** With a rotation, these are the named combinations and half of its eighth. The other half is for the other security. */
+    private static List<Combination> select(List<String> words, boolean isSecure) {
+        var all = Combination.all();
+        var rotation = Rotation.current();
+        var inTurn = new ArrayList<Combination>();
+        rotation.ifPresent(turn -> {
+            var eighth = turn.eighthOf(all);
+            for (int i = (int) ((turn.seed() + (isSecure ? 1 : 0)) % 2); i < eighth.size(); i += 2) {
+                inTurn.add(eighth.get(i));
+            }
+        });
+        return all.stream()
+                .filter(combination -> (words.isEmpty() && rotation.isEmpty())
+                        || inTurn.contains(combination)
+                        || words.stream().anyMatch(combination.toString()::contains))
+                .toList();
+    }
+
     private static Path results() throws IOException {
         return Files.createDirectories(Path.of(System.getProperty("faults.results", "target/faults")));
     }
@@ -99,6 +116,8 @@ public final class FaultMatrix {
                 passed.add(combination);
             } else {
                 failed++;
+                System.out.println("    again: bin/faults --again" + (security == Security.NONE ? "" : " --secure")
+                        + " '" + combination + "'");
                 keepLogs(combination);
                 closeCluster();
             }

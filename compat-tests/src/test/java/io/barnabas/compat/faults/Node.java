@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.compat.cluster.Product;
+import io.barnabas.harness.TestProcesses;
 
 /** A node of the cluster: a broker and controller in a process, with its own network namespace and two disks. */
 final class Node implements AutoCloseable {
@@ -47,7 +48,7 @@ final class Node implements AutoCloseable {
         this.product = product;
         this.home = Files.createDirectories(home);
         hosts = new HostsFile(home.resolve("hosts"));
-        namespace = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo && exec cat").start();
+        namespace = TestProcesses.start(new ProcessBuilder("unshare", "--net", "sh", "-c", "echo && exec cat"));
         namespace.getInputStream().read();
         plugIn();
         for (int i = 1; i <= 2; i++) {
@@ -190,9 +191,8 @@ final class Node implements AutoCloseable {
         var command = product.command(configFile(), List.of("-Xmx256m", hosts.jvmOption()), true);
         command.command().addAll(0, List.of("nsenter", "-n", "-t", Long.toString(namespace.pid())));
         command.environment().put("LOG_DIR", home.resolve("logs").toString());
-        broker = command.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()))
-                .start();
+        broker = TestProcesses.start(
+                command.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile())));
     }
 
     void kill() throws IOException {

@@ -3,7 +3,7 @@ package io.barnabas.compat.faults;
 import java.io.IOException;
 import java.util.List;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.barnabas.harness.TestProcesses;
 
 /** Runs short commands such as {@code ip} and {@code mount}. */
 final class Shell {
@@ -20,18 +20,6 @@ final class Shell {
 
     /** Runs a command, and returns what it has printed. */
     static String output(List<String> command) throws IOException {
-        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        var output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        try {
-            int status = process.waitFor();
-            if (status != 0) {
-                throw new IOException(String.join(" ", command) + " ended with " + status + ": " + output.strip());
-            }
-            return output;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(e);
-        }
+        return TestProcesses.succeed(new ProcessBuilder(command));
     }
 }

@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -27,6 +26,7 @@ import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Extras;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.cluster.Role;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.protocol.message.SaslHandshakeRequest;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -174,11 +174,8 @@ class LoginFloodIT {
     }
 
     private static long liveHeapBytes(ChildBroker broker) throws IOException {
-        var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        var process = new ProcessBuilder(jcmd, String.valueOf(broker.pid()), "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        var histogram = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var histogram =
+                TestProcesses.succeed(TestProcesses.ofJdk("jcmd"), String.valueOf(broker.pid()), "GC.class_histogram");
         var total = TOTAL_BYTES.matcher(histogram);
         assertTrue(total.find(), histogram);
         return Long.parseLong(total.group(1));

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
+import io.barnabas.harness.TestProcesses;
 import kafka.docker.KafkaDockerWrapper$;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,9 +57,9 @@ class ImageConfigurationTest {
                 DOCKER.resolve("configure").toString(), DOCKER.toString(), mounted.toString(), target.toString());
         command.environment().keySet().removeIf(name -> name.startsWith("KAFKA_") || name.equals("CLUSTER_ID"));
         command.environment().putAll(variables);
-        var process = command.redirectErrorStream(true).start();
-        said = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return process.waitFor();
+        var exit = TestProcesses.run(command);
+        said = exit.text();
+        return exit.code();
     }
 
     private Properties kafkas(Map<String, String> variables) throws Exception {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.barnabas.broker.config.ConfigFile;
+import io.barnabas.harness.TestProcesses;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +44,7 @@ class ImageSecretsTest {
                 DOCKER.resolve("configure").toString(), DOCKER.toString(), "none", dir.toString(), dir.toString());
         command.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
         command.environment().putAll(variables);
-        var process = command.start();
+        var process = TestProcesses.start(command);
         process.waitFor();
         return process;
     }

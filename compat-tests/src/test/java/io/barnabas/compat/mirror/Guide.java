@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 import io.barnabas.compat.releases.Build;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.testing.Wait;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -52,7 +53,7 @@ final class Guide implements AutoCloseable {
         builder.environment().keySet().removeIf(name -> name.startsWith("BARNABAS_") || name.startsWith("KAFKA_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        shell = builder.start();
+        shell = TestProcesses.start(builder);
     }
 
     /** Runs the next block, which must have these words, and returns what it has printed. */

@@ -34,10 +34,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * Runs docs/guides/migrate.md with {@code bin/barnabas}, between two secured clusters of three nodes. Meanwhile a producer,
  * Kafka Streams and librdkafka use the source, and a node of each cluster is killed.
  */
-@Tag("long")
+@Tag("slow")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class GuideIT {
-    private static final long RECORDS = Long.getLong("records", 10_000_000);
+    /** A release is checked with ten million. */
+    private static final long RECORDS = Long.getLong("records", 100_000);
+
     /** So many new orders show that the applications work. */
     private static final long SOME = 1_000;
 

@@ -11,6 +11,7 @@ import java.util.Map;
 
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.compat.programs.Kcat;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.testing.Wait;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -53,11 +54,10 @@ final class KcatGroup implements AutoCloseable {
         var command = new ArrayList<>(List.of(Kcat.PATH.toString(), "-F", "kcat.conf", "-E", "-b", side.servers()));
         command.addAll(List.of(options));
         command.addAll(List.of("-f", "%p%s\\n", "-G", name, OrderWriter.TOPIC));
-        member = new ProcessBuilder(command)
+        member = TestProcesses.start(new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectOutput(Redirect.appendTo(folder.resolve("orders").toFile()))
-                .redirectError(Redirect.appendTo(folder.resolve("errors").toFile()))
-                .start();
+                .redirectError(Redirect.appendTo(folder.resolve("errors").toFile())));
     }
 
     /** Only for a member that has read all orders: kcat may commit a record that it drops on the signal. */

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
+import io.barnabas.harness.TestProcesses;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -150,7 +151,7 @@ class OperatorsIT {
     }
 
     private static Process shell(String command) throws IOException {
-        return new ProcessBuilder("sh", "-c", command).redirectErrorStream(true).start();
+        return TestProcesses.start(new ProcessBuilder("sh", "-c", command).redirectErrorStream(true));
     }
 
     /** Whether one of the lines that a command prints begins with this process id. */

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.harness.TestProcesses;
+
 /** A program in a process of its own. It reads its input from a file and writes its output to files. */
 public final class ChildProcess implements AutoCloseable {
     private final String name;
@@ -52,7 +54,7 @@ public final class ChildProcess implements AutoCloseable {
                 .redirectInput(input == null ? new File("/dev/null") : input.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
-        return new ChildProcess(name, builder.start(), out, err);
+        return new ChildProcess(name, TestProcesses.start(builder), out, err);
     }
 
     public Path out() {

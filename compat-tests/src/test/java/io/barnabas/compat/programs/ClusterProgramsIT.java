@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 import io.barnabas.compat.cluster.ChildCluster;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.Product;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -51,13 +52,17 @@ class ClusterProgramsIT {
     @TempDir
     static Path folder;
 
+    private static final KafkaAnswers ANSWERS_OF_KAFKA = KafkaAnswers.of(ClusterProgramsIT.class);
+
+    /** Null if its answers are replayed. */
     private static ChildCluster kafka;
+
     private static ChildCluster peer;
 
     @BeforeAll
     static void start() {
         InThisJvm.quiet();
-        kafka = started(Product.APACHE_KAFKA, "kafka");
+        kafka = ANSWERS_OF_KAFKA.needsKafka() ? started(Product.APACHE_KAFKA, "kafka") : null;
         peer = started(Product.valueOf(System.getProperty("peer", "BARNABAS")), "peer");
     }
 
@@ -71,7 +76,9 @@ class ClusterProgramsIT {
 
     @AfterAll
     static void stop() {
-        kafka.close();
+        if (kafka != null) {
+            kafka.close();
+        }
         peer.close();
     }
 
@@ -80,7 +87,7 @@ class ClusterProgramsIT {
     }
 
     private static void same(String name, Scenario scenario) throws Exception {
-        SideBySide.compare(play(name, kafka, scenario), play(name, peer, scenario));
+        SideBySide.compare(ANSWERS_OF_KAFKA.get(name, () -> play(name, kafka, scenario)), play(name, peer, scenario));
     }
 
     private static List<String> play(String name, ChildCluster cluster, Scenario scenario) throws Exception {

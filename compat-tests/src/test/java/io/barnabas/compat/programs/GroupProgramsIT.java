@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.barnabas.compat.cluster.KafkaAnswers;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -40,7 +41,9 @@ class GroupProgramsIT {
     @BeforeAll
     static void start() {
         brokers = SideBySide.started(
-                folder, Map.of("offsets.topic.num.partitions", "3", "group.consumer.assignment.interval.ms", "0"));
+                KafkaAnswers.of(GroupProgramsIT.class),
+                folder,
+                Map.of("offsets.topic.num.partitions", "3", "group.consumer.assignment.interval.ms", "0"));
     }
 
     @AfterAll

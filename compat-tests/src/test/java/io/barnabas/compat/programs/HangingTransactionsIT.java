@@ -3,6 +3,7 @@ package io.barnabas.compat.programs;
 import java.nio.file.Path;
 import java.util.Map;
 
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.differential.Connection;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -34,7 +35,7 @@ class HangingTransactionsIT {
     @Test
     void aHangingTransactionIsFoundAndAborted() throws Exception {
         var unverified = Map.of("transaction.partition.verification.enable", "false");
-        try (var brokers = SideBySide.started(folder, unverified)) {
+        try (var brokers = SideBySide.started(KafkaAnswers.of(HangingTransactionsIT.class), folder, unverified)) {
             brokers.same("hanging-transactions", session -> {
                 session.run(TOPICS, "--create", "--topic", "hang");
                 session.untilTopic("hang", 1);

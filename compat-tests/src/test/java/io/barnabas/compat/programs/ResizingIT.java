@@ -48,7 +48,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * a broker and the active controller are killed while replicas move. Idempotent and transactional producers write all
  * the time: they get no error, and nothing is lost or doubled.
  */
-@Tag("long")
 class ResizingIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** The exit status after SIGKILL. */
@@ -86,13 +85,25 @@ class ResizingIT {
     }
 
     @Test
+    @Tag("slow")
+    void oneNodeBecomesThree() throws Exception {
+        startOneNode();
+        growToThree();
+        assertNothingIsLost();
+    }
+
+    @Test
+    @Tag("long")
     @Timeout(1_200)
     void oneNodeBecomesThreeAndFiveAndThreeAgain() throws Exception {
         startOneNode();
         growToThree();
         growToFive();
         shrinkToThree();
+        assertNothingIsLost();
+    }
 
+    private void assertNothingIsLost() throws Exception {
         assertEquals(List.of(), traffic.finish());
         assertEquals(List.of(), traffic.notes(), "errors that the clients did not retry by themselves");
         assertEquals(

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.ChildCluster;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.differential.Connection;
 import org.apache.kafka.common.Uuid;
@@ -47,7 +49,8 @@ class RollingUpgradeIT {
     @Test
     void levelsRiseWhenNobodyNeedsTheOldOnes() throws Exception {
         InThisJvm.quiet();
-        SideBySide.compare(play(Product.APACHE_KAFKA), play(Product.valueOf(System.getProperty("peer", "BARNABAS"))));
+        SideBySide.compare(
+                KafkaAnswers.of(getClass()).get("upgrade", () -> play(Product.APACHE_KAFKA)), play(BrokerPair.PEER));
     }
 
     private List<String> play(Product product) throws Exception {

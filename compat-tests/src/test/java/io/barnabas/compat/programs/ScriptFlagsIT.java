@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
+import io.barnabas.harness.TestProcesses;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -85,9 +85,6 @@ class ScriptFlagsIT {
                 new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(program));
         command.add("-h");
-        try (var out =
-                new ProcessBuilder(command).redirectErrorStream(true).start().getInputStream()) {
-            return new String(out.readAllBytes(), UTF_8);
-        }
+        return TestProcesses.run(new ProcessBuilder(command)).text();
     }
 }

@@ -29,6 +29,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 final class Session implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern STACK_LINE = Pattern.compile("\\s+(at .*\\)|\\.\\.\\. \\d+ more)");
+    private static final Pattern TEMPORARY = Pattern.compile("/\\S*/junit-?\\d+");
     private static final Map<Pattern, String> MASKS = Map.of(
             Pattern.compile("CreateTime:\\d+"), "CreateTime:T",
             // kcat names the partition that ended last, which may be any.
@@ -202,7 +203,8 @@ final class Session implements AutoCloseable {
         for (var mask : MASKS.entrySet()) {
             masked = mask.getKey().matcher(masked).replaceAll(mask.getValue());
         }
-        StringBuilder kept = new StringBuilder(label).append('\n');
+        masked = TEMPORARY.matcher(masked).replaceAll("FOLDER");
+        StringBuilder kept = new StringBuilder(TEMPORARY.matcher(label).replaceAll("FOLDER")).append('\n');
         for (String line : masked.split("\n")) {
             if (!STACK_LINE.matcher(line).matches()) {
                 kept.append(line.stripTrailing()).append('\n');

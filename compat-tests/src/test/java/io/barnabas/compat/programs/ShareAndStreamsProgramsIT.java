@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.testing.ManualShareMember;
 import io.barnabas.broker.testing.ManualStreamsMember;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +45,7 @@ class ShareAndStreamsProgramsIT {
     @BeforeAll
     static void start(@TempDir Path folder) {
         brokers = SideBySide.started(
+                KafkaAnswers.of(ShareAndStreamsProgramsIT.class),
                 folder,
                 Map.of(
                         "offsets.topic.num.partitions", "1",

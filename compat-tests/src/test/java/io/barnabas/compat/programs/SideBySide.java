@@ -9,8 +9,10 @@ import java.util.regex.Pattern;
 
 import io.barnabas.compat.cluster.BrokerPair;
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.cluster.Product;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -33,9 +35,9 @@ final class SideBySide implements AutoCloseable {
         this.settings = settings;
     }
 
-    static SideBySide started(Path folder, Map<String, String> settings) {
+    static SideBySide started(KafkaAnswers answers, Path folder, Map<String, String> settings) {
         InThisJvm.quiet();
-        return new SideBySide(BrokerPair.started(folder, settings), folder, settings);
+        return new SideBySide(BrokerPair.started(answers, folder, settings), folder, settings);
     }
 
     @FunctionalInterface
@@ -43,9 +45,9 @@ final class SideBySide implements AutoCloseable {
         void play(Session session) throws Exception;
     }
 
-    /** Returns a session for each product, Apache Kafka's first. The caller must close them. */
+    /** Returns a session for each product that runs. The caller must close them. */
     List<Session> sessions() {
-        return List.of(new Session(brokers.kafka()), new Session(brokers.peer()));
+        return brokers.running().stream().map(Session::new).toList();
     }
 
     /** Returns a session for the other product only. The caller must close it. */
@@ -55,7 +57,7 @@ final class SideBySide implements AutoCloseable {
 
     /** Runs a scenario with both products and compares the steps. */
     void same(String name, Scenario scenario) throws Exception {
-        compare(play(name, brokers.kafka(), false, scenario), play(name, brokers.peer(), false, scenario));
+        compare(ofKafka(name, scenario), play(name, brokers.peer(), false, scenario));
     }
 
     /**
@@ -63,12 +65,16 @@ final class SideBySide implements AutoCloseable {
      * may differ, but not the standard output and the exit status.
      */
     void sameWithOwnScripts(String name, Scenario scenario) throws Exception {
-        List<String> expected = play(name, brokers.kafka(), false, scenario);
+        List<String> expected = ofKafka(name, scenario);
         compare(expected, play(name, brokers.peer(), false, scenario));
         if (withOwnScripts == null) {
             withOwnScripts = ChildBroker.startedForLittleWork(Product.BARNABAS, folder.resolve("own"), settings);
         }
         compare(withoutErrors(expected), withoutErrors(play(name + "-own", withOwnScripts, true, scenario)));
+    }
+
+    private List<String> ofKafka(String name, Scenario scenario) {
+        return brokers.answers().get(name, () -> play(name, brokers.kafka(), false, scenario));
     }
 
     private static List<String> withoutErrors(List<String> steps) {
@@ -80,6 +86,7 @@ final class SideBySide implements AutoCloseable {
     /** Fails with the steps that differ. */
     static void compare(List<String> expected, List<String> actual) {
         assertTrue(expected.size() > 5, "the scenario has several steps");
+        assertEquals(expected.size(), actual.size(), "the number of steps");
         List<String> differences = new ArrayList<>();
         for (int i = 0; i < expected.size(); i++) {
             if (!expected.get(i).equals(actual.get(i))) {

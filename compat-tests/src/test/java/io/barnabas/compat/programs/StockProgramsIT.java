@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.compat.cluster.KafkaAnswers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -57,7 +58,8 @@ class StockProgramsIT {
 
     @BeforeAll
     static void start() {
-        brokers = SideBySide.started(folder, Map.of("offsets.topic.num.partitions", "3"));
+        brokers = SideBySide.started(
+                KafkaAnswers.of(StockProgramsIT.class), folder, Map.of("offsets.topic.num.partitions", "3"));
     }
 
     @AfterAll

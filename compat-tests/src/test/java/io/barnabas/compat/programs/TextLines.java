@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
+import io.barnabas.harness.TestProcesses;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
@@ -65,9 +67,8 @@ record TextLines(String source, List<Line> lines) {
     }
 
     private static List<Line> packageIndex() throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(APT_CACHE.toString(), "dumpavail")
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        Process process = TestProcesses.start(
+                new ProcessBuilder(APT_CACHE.toString(), "dumpavail").redirectError(ProcessBuilder.Redirect.DISCARD));
         List<Line> lines = new ArrayList<>(FEWEST);
         Numbering numbering = new Numbering();
         try (var reader = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8))) {

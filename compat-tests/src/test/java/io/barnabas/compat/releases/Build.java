@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.programs.Outcome;
+import io.barnabas.harness.TestProcesses;
 
 /**
  * What users get of one version of Barnabas.
@@ -79,7 +80,7 @@ public record Build(Path distribution, Path junitClasses) {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().putAll(environment);
         try {
-            var process = builder.start();
+            var process = TestProcesses.start(builder);
             if (!process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {
                 process.destroyForcibly();
                 throw new IllegalStateException(command + " did not end:\n" + Files.readString(out));

@@ -30,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,10 +102,20 @@ class ReleasedClusterIT {
         });
     }
 
+    @Tag("slow")
+    @Test
+    void brokerFirstFromTheNewestRelease() throws Exception {
+        brokerFirst(Released.newest());
+    }
+
+    static Stream<Released> olderReleases() {
+        return releases().filter(release -> release != Released.newest());
+    }
+
     /** A new broker works under old controllers, and then an old voter under a new active controller. */
     @Tag("long")
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("olderReleases")
     void brokerFirst(Released release) throws Exception {
         run(release, List.of(BOTH, BOTH, BOTH, BROKER), () -> {
             upgrade(4);

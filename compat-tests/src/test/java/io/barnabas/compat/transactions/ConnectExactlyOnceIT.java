@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dkills=N} sets the number of kills, {@code -Dseed=N} repeats the same pauses, and {@code
  * -Dproduct=APACHE_KAFKA} runs the test with Kafka.
  */
-@Tag("long")
+@Tag("slow")
 @Timeout(900)
 class ConnectExactlyOnceIT {
     @TempDir

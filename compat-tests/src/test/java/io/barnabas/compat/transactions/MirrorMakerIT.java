@@ -39,7 +39,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * MirrorMaker copies a topic exactly once from Apache Kafka to Barnabas, and from there back into another topic, while
  * MirrorMaker and Barnabas are killed. {@code -Dproduct=APACHE_KAFKA} replaces Barnabas by Kafka.
  */
-@Tag("long")
+@Tag("slow")
 @Timeout(900)
 class MirrorMakerIT {
     private static final String TOPIC = "orders";

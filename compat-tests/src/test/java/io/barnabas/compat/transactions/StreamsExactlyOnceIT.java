@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dkills=N} sets the number of kills, {@code -Dseed=N} repeats the same input and pauses, and {@code
  * -Dproduct=APACHE_KAFKA} runs the test with Kafka.
  */
-@Tag("long")
+@Tag("slow")
 @Timeout(900)
 class StreamsExactlyOnceIT {
     @TempDir

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.DirectoryIds;
@@ -66,7 +67,8 @@ class ElectionSimulation {
     @Test
     @Tag("long")
     void manySeeds() {
-        run(System.nanoTime(), MANY_SEEDS);
+        var seeds = SeedRange.many(System.nanoTime(), MANY_SEEDS, 1_000);
+        run(seeds.first(), seeds.count());
     }
 
     private static void run(long first, int count) {

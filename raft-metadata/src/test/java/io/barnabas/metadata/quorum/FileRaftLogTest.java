@@ -21,6 +21,7 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -257,9 +258,8 @@ class FileRaftLogTest {
     @Test
     @Tag("long")
     void behavesAsAMapOfEntriesForLong() throws IOException {
-        long seed = System.nanoTime();
-        for (int i = 0; i < 2_000; i++) {
-            run(seed + i, 200);
+        for (long seed : SeedRange.many(System.nanoTime(), 2_000, 100).stream().toArray()) {
+            run(seed, 200);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -379,9 +380,8 @@ class QuorumFaultTest {
     @Test
     @Tag("long")
     void survivesManyPartitionsAndCrashes() throws Exception {
-        long seed = System.nanoTime();
-        for (int i = 0; i < 20; i++) {
-            run(seed + i, 30);
+        for (long seed : SeedRange.many(System.nanoTime(), 20, 2).stream().toArray()) {
+            run(seed, 30);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import io.barnabas.harness.Rotation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,7 +106,7 @@ class VoterChangeFaultTest {
     @Tag("long")
     @Timeout(3_600)
     void survivesEachFaultAtEachMessage(Change change) throws Exception {
-        run(cases(change));
+        run(Rotation.sample(cases(change), AT_ONCE));
     }
 
     private List<Case> cases(Change change) throws Exception {

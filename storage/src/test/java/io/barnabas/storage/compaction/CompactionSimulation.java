@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.file.StorageException;
@@ -54,29 +55,28 @@ class CompactionSimulation {
 
     @Test
     void everyKeyKeepsItsLatestValue() {
-        run(Integer.getInteger("seeds", 30));
+        run(SeedRange.of(1, 30));
     }
 
     @Test
     @Tag("slow")
     void everyKeyKeepsItsLatestValueForMoreSeeds() {
-        run(Integer.getInteger("seeds", 300));
+        run(SeedRange.of(1, 300));
     }
 
     @Test
     @Tag("long")
     void everyKeyKeepsItsLatestValueForManySeeds() {
-        run(Integer.getInteger("seeds", 10_000));
+        run(SeedRange.many(1, 10_000, 300));
     }
 
-    private static void run(int seeds) {
+    private static void run(SeedRange range) {
         QUIET.setLevel(Long.getLong("seed") == null ? Level.OFF : null);
         var only = Long.getLong("seed");
-        long first = only != null ? only : 1;
-        long last = only != null ? only : seeds;
+        int seeds = range.count();
         long swaps = 0;
         long cutShort = 0;
-        for (long seed = first; seed <= last; seed++) {
+        for (long seed = range.first(); seed < range.end(); seed++) {
             var run = new Run(seed);
             try {
                 run.run();

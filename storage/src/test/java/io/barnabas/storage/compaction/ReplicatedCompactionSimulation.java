@@ -15,6 +15,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.LongStream;
 
+import io.barnabas.harness.SeedRange;
 import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -66,7 +67,7 @@ class ReplicatedCompactionSimulation {
     @Test
     @Tag("long")
     void replicasShowTheLatestCommittedValuesForManySeeds() {
-        runSeeds(LongStream.range(0, Integer.getInteger("seeds", MANY_SEEDS)));
+        runSeeds(SeedRange.many(0, MANY_SEEDS, 200).stream());
     }
 
     private static void runSeeds(LongStream seeds) {

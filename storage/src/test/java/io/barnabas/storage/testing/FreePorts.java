@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * takes them before the server starts. Any thread.
  */
 public final class FreePorts {
-    private static final int PORTS_OF_A_FORK = 11_000;
-    /** The two JVMs that run tests side by side never get the same port, also not while its server is stopped. */
-    private static final int LOWEST = 10_000 + Integer.getInteger("test.fork", 0) % 2 * PORTS_OF_A_FORK;
+    private static final int PORTS_OF_A_FORK = 7_500;
+    /** The three JVMs that run tests side by side never get the same port, also not while its server is stopped. */
+    private static final int LOWEST = 10_000 + Integer.getInteger("test.fork", 0) % 3 * PORTS_OF_A_FORK;
 
     private static final int HIGHEST = LOWEST + PORTS_OF_A_FORK - 1;
     /** Tests in other processes probably begin elsewhere. */

@@ -47,7 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Measures the metadata of a large cluster, with the real controller and all parts of a broker that process metadata.
  * Only the Raft log is replaced by one that commits at once. All replicas are on other brokers.
  */
-@Tag("long")
+@Tag("benchmark")
 class ManyTopicsTest {
     private static final int PARTITIONS_PER_TOPIC = 10;
     private static final int ROUNDS = 2_000;

@@ -1,5 +1,6 @@
 package io.barnabas.broker.coordinator.group;
 
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,37 +20,35 @@ class ConsumerGroupSimulation {
 
     @Test
     void seeds() {
-        run(SEEDS, false);
+        run(SeedRange.of(System.nanoTime(), SEEDS), false);
     }
 
     @Test
     void mixedSeeds() {
-        run(SEEDS, true);
+        run(SeedRange.of(System.nanoTime(), SEEDS), true);
     }
 
     @Test
     @Tag("slow")
     void moreSeeds() {
-        run(MORE_SEEDS, false);
-        run(MORE_SEEDS, true);
+        run(SeedRange.of(System.nanoTime(), MORE_SEEDS), false);
+        run(SeedRange.of(System.nanoTime(), MORE_SEEDS), true);
     }
 
     @Test
     @Tag("long")
     void manySeeds() {
-        run(MANY_SEEDS, false);
+        run(SeedRange.many(System.nanoTime(), MANY_SEEDS, MORE_SEEDS), false);
     }
 
     @Test
     @Tag("long")
     void manyMixedSeeds() {
-        run(MANY_SEEDS, true);
+        run(SeedRange.many(System.nanoTime(), MANY_SEEDS, MORE_SEEDS), true);
     }
 
-    private static void run(int count, boolean mixed) {
-        Long only = Long.getLong("seed");
-        long first = only == null ? System.nanoTime() : only;
-        for (long seed = first; seed < first + (only == null ? count : 1); seed++) {
+    private static void run(SeedRange seeds, boolean mixed) {
+        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
             try {
                 new ConsumerWorld(seed, mixed).run();
             } catch (RuntimeException | AssertionError e) {

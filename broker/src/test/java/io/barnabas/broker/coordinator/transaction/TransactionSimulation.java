@@ -1,5 +1,6 @@
 package io.barnabas.broker.coordinator.transaction;
 
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,19 +18,17 @@ class TransactionSimulation {
 
     @Test
     void seeds() {
-        run(SEEDS);
+        run(SeedRange.of(System.nanoTime(), SEEDS));
     }
 
     @Test
     @Tag("long")
     void manySeeds() {
-        run(MANY_SEEDS);
+        run(SeedRange.many(System.nanoTime(), MANY_SEEDS, 3 * SEEDS));
     }
 
-    private static void run(int count) {
-        Long only = Long.getLong("seed");
-        long first = only == null ? System.nanoTime() : only;
-        for (long seed = first; seed < first + (only == null ? count : 1); seed++) {
+    private static void run(SeedRange seeds) {
+        for (long seed = seeds.first(); seed < seeds.end(); seed++) {
             try {
                 new SimulatedTransactions(seed).run();
             } catch (RuntimeException | AssertionError e) {

@@ -1,8 +1,11 @@
 package io.barnabas.broker.simulation;
 
+import java.util.Collection;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
+import io.barnabas.harness.Rotation;
+import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -65,13 +68,17 @@ class MirrorSimulation {
 
     @Test
     void aMigrationLosesNothing() {
-        run(1, FEW);
+        assertScenariosArise(run(SeedRange.of(1, FEW)));
     }
 
     @Test
     @Tag("long")
     void aMigrationLosesNothingWithManySeeds() {
-        run(FEW + 1, MANY);
+        var outcomes = run(SeedRange.many(FEW + 1, MANY, FEW));
+        // With the few new seeds of CI, a scenario may stay away by chance. The fixed seeds show that it arises.
+        if (Rotation.current().isEmpty()) {
+            assertScenariosArise(outcomes);
+        }
     }
 
     @Test
@@ -80,15 +87,16 @@ class MirrorSimulation {
         assertEquals(run(seed), run(seed));
     }
 
-    /** The system properties {@code seed}, or {@code from} and {@code seeds}, choose other seeds. */
-    private static void run(long from, int count) {
-        var only = Long.getLong("seed");
-        if (only != null) {
-            run(only);
+    private static Collection<Outcome> run(SeedRange seeds) {
+        var outcomes = new ConcurrentLinkedQueue<Outcome>();
+        Seeds.run(seeds, seed -> outcomes.add(run(seed)));
+        return outcomes;
+    }
+
+    private static void assertScenariosArise(Collection<Outcome> outcomes) {
+        if (Long.getLong("seed") != null) {
             return;
         }
-        var outcomes = new ConcurrentLinkedQueue<Outcome>();
-        Seeds.run(Long.getLong("from", from), Integer.getInteger("seeds", count), seed -> outcomes.add(run(seed)));
         for (var scenario : Scenario.values()) {
             var runs = outcomes.stream()
                     .filter(outcome -> outcome.scenario == scenario)

@@ -1,13 +1,15 @@
 package io.barnabas.broker.tool;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+
+import io.barnabas.harness.TestProcesses;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -36,21 +38,12 @@ final class Distribution {
 
     /** Runs a command in a directory, with the Java of this test. */
     static Answer run(Path dir, Map<String, String> environment, List<String> command) throws Exception {
-        var output = dir.resolve("output");
-        var builder = new ProcessBuilder(command)
-                .directory(dir.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
+        var builder = new ProcessBuilder(command).directory(dir.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("KAFKA_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().putAll(environment);
-        var process = builder.start();
-        try {
-            assertTrue(process.waitFor(60, TimeUnit.SECONDS), "The script did not end in time");
-        } finally {
-            process.destroyForcibly();
-        }
-        return new Answer(process.exitValue(), Files.readString(output, StandardCharsets.UTF_8));
+        var exit = TestProcesses.run(builder, Duration.ofSeconds(60));
+        return new Answer(exit.code(), exit.text());
     }
 
     static void awaitText(Path file, String text) throws Exception {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.barnabas.broker.tool.Distribution.Answer;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.testing.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,11 +92,11 @@ class FirstReleaseCommandsIT {
         }
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var output = dir.resolve("old.out");
-        var broker = new ProcessBuilder(java, "-cp", String.join(":", jars), "io.barnabas.broker.Main", file)
-                .directory(dir.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        var broker = TestProcesses.start(
+                new ProcessBuilder(java, "-cp", String.join(":", jars), "io.barnabas.broker.Main", file)
+                        .directory(dir.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile()));
         try {
             awaitText(output, "Kafka Server started");
             var elsewhere = Distribution.run(

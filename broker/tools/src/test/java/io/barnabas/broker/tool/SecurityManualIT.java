@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.broker.tool.security.ClientFile;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.storage.testing.FreePorts;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -73,7 +74,7 @@ class SecurityManualIT {
         builder.environment().put("JAVA_HOME", java);
         builder.environment().put("KAFKA_JVM_PERFORMANCE_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         builder.environment().merge("PATH", Distribution.BIN + ":" + java + "/bin:", (old, first) -> first + old);
-        shell = builder.start();
+        shell = TestProcesses.start(builder);
         keyboard = shell.outputWriter(StandardCharsets.UTF_8);
     }
 

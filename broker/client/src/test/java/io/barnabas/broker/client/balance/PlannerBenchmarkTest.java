@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Ten times the partitions must take at most 15 times as long. It measures the CPU time of the planning thread. */
-@Tag("long")
+@Tag("benchmark")
 class PlannerBenchmarkTest {
     private static final int ROUNDS = Integer.getInteger("planner.rounds", 3);
 

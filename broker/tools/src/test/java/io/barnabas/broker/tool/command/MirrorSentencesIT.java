@@ -16,6 +16,7 @@ import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.SystemPace;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
+import io.barnabas.harness.TestProcesses;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
 import io.barnabas.protocol.mirror.MirrorAction;
@@ -45,10 +46,8 @@ class MirrorSentencesIT extends OnMirrorPair {
                 Tools.class.getName()));
         command.addAll(List.of(words.split(" ")));
         var printed = folder.resolve("printed");
-        var process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(printed.toFile())
-                .start();
+        var process = TestProcesses.start(
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(printed.toFile()));
         try {
             moment.execute();
             // Send SIGTERM, because a background process may ignore SIGINT. Both run the shutdown hooks.
