@@ -1,0 +1,35 @@
+name: Run as root
+description: Runs a command with JDK 17 and micromamba, as root. The faults need namespaces, and .ci/install installs programs.
+
+inputs:
+  command:
+    description: A line for bash
+    required: true
+  logs:
+    description: The name under which the logs are kept after a failure
+    required: true
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v4
+      with:
+        distribution: temurin
+        java-version: 17
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
+    - shell: bash
+      env:
+        COMMAND: ${{ inputs.command }}
+      run: |
+        sudo git config --system --add safe.directory '*'
+        sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK25_HOME=${JDK25_HOME:-}" bash -c "$COMMAND"
+    - if: failure()
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ inputs.logs }}
+        path: |
+          **/target/*-reports/
+          compat-tests/target/faults/
+          target/release/*/logs/

@@ -1,0 +1,24 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: [/, /.ci/linters]
+    schedule:
+      interval: weekly
+    ignore:
+      # A new version of Kafka changes our behaviour; see compat-tests/README.md.
+      - dependency-name: org.apache.kafka:*
+      # These follow kafka-clients.
+      - dependency-name: com.github.luben:zstd-jni
+      - dependency-name: at.yawk.lz4:lz4-java
+      - dependency-name: org.xerial.snappy:snappy-java
+      # JRaft's generated code needs protobuf 3.25.
+      - dependency-name: com.google.protobuf:protobuf-java
+        update-types: [version-update:semver-major]
+  - package-ecosystem: npm
+    directory: /.ci/linters
+    schedule:
+      interval: monthly
+  - package-ecosystem: github-actions
+    directories: [/, /.github/actions/as-root]
+    schedule:
+      interval: monthly
