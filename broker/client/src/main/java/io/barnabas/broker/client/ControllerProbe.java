@@ -40,8 +40,8 @@ final class ControllerProbe implements AutoCloseable {
 
     private final Network network;
     private final HostPort broker;
-    private final Deadline begin = Deadline.in(BEGIN_MS);
-    private final Deadline verdict = Deadline.in(VERDICT_MS);
+    private Deadline begin = Deadline.in(BEGIN_MS);
+    private Deadline verdict = Deadline.in(VERDICT_MS);
     private boolean isOver;
     private Connection connection;
     private Exchange<DescribeQuorumResponse> question;
@@ -64,8 +64,20 @@ final class ControllerProbe implements AutoCloseable {
                     .partitions(List.of(new DescribeQuorumRequest.PartitionData()));
             question = connection.send(new DescribeQuorumRequest().topics(List.of(quorum)), Client.REQUEST_TIMEOUT_MS);
         }
+        if (question.isDone() && question.failure() == null && !wasNotForwarded()) {
+            askAgainLater();
+            return false;
+        }
         isOver = verdict.hasPassed();
         return isOver && connection.isReady() && (!question.isDone() || wasNotForwarded());
+    }
+
+    /** A controller that has just lost its majority still answers. */
+    private void askAgainLater() {
+        connection.close();
+        question = null;
+        begin = Deadline.in(BEGIN_MS);
+        verdict = Deadline.in(VERDICT_MS);
     }
 
     private boolean wasNotForwarded() {

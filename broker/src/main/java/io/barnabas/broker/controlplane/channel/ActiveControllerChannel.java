@@ -40,6 +40,9 @@ public final class ActiveControllerChannel implements ControllerChannel {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveControllerChannel.class);
     private static final int NOBODY = -1;
     private static final long RETRY_MS = 50;
+    /** JRaft fails the requests of a leader on one thread, and reports its end on another. */
+    private static final long STEP_DOWN_MS = 2_000;
+
     private static final long WATCH_MS = 500;
     /** Kafka's brokers use the same timeout for the controller. */
     private static final long REQUEST_TIMEOUT_MS = 30_000;
@@ -259,22 +262,26 @@ public final class ActiveControllerChannel implements ControllerChannel {
                     && isQuorumGone.getAsBoolean();
             if (mayRepeat && !isPointless && deadlineNanos - clock.nanoTime() > 0) {
                 timer.schedule(RETRY_MS, this::send);
+            } else if (mayRepeat) {
+                answer.completeExceptionally(reason);
             } else {
-                answer.completeExceptionally(mayRepeat || hasSuccessor() ? reason : withoutSuccessor(reason));
+                failAfterElection(reason, clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEP_DOWN_MS));
             }
         }
 
-        private boolean hasSuccessor() {
+        /**
+         * A controller that has lost its majority takes requests until it notices. They then wait like those that come
+         * a moment later, so that their clients find the same cause.
+         */
+        private void failAfterElection(ApiException reason, long steppedDownNanos) {
             int leader = leaderId.getAsInt();
-            return leader != NOBODY && leader != asked;
-        }
-
-        /** A controller that has lost its majority takes requests until it notices. Their clients must learn the cause. */
-        private static ApiException withoutSuccessor(ApiException reason) {
-            return new ApiException(
-                    reason.error(),
-                    "No controller is active: more than half of the controllers must run. The request may still take"
-                            + " effect if one becomes active soon. " + reason.getMessage());
+            long now = clock.nanoTime();
+            boolean isSteppingDown = leader == nodeId && asked == nodeId && steppedDownNanos - now > 0;
+            if ((leader == NOBODY || isSteppingDown) && deadlineNanos - now > 0) {
+                timer.schedule(RETRY_MS, () -> failAfterElection(reason, steppedDownNanos));
+            } else {
+                answer.completeExceptionally(reason);
+            }
         }
     }
 
