@@ -85,8 +85,13 @@ public final class Descriptors {
         if (open != null) {
             return open.length;
         }
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getOpenFileDescriptorCount()
-                : 0;
+        try {
+            return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                    ? unix.getOpenFileDescriptorCount()
+                    : 0;
+        } catch (InternalError withoutProc) {
+            // On Linux, the JVM has no other source either.
+            return 0;
+        }
     }
 }
