@@ -418,8 +418,10 @@
             <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
-            <!-- TestReporter prints the failures. -->
-            <printSummary>false</printSummary>
+            <!-- No lines for each class. TestReporter prints the failures. -->
+            <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
             <enableOutErrElements>false</enableOutErrElements>
             <enablePropertiesElement>false</enablePropertiesElement>
@@ -448,8 +450,10 @@
             <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
-            <!-- TestReporter prints the failures. -->
-            <printSummary>false</printSummary>
+            <!-- No lines for each class. TestReporter prints the failures. -->
+            <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter">
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
             <enableOutErrElements>false</enableOutErrElements>
             <enablePropertiesElement>false</enablePropertiesElement>

@@ -29,7 +29,7 @@ public final class TestProcesses {
 
     private TestProcesses() {}
 
-    /** @param text standard output and standard error together */
+    /** How a program has ended, with its standard output and standard error in one text. */
     public record Exit(int code, String text) {}
 
     /** The program {@code java}, or another one, of the JDK that runs the tests. */

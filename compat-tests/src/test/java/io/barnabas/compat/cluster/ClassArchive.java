@@ -23,7 +23,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * start hundreds of brokers. Benchmarks get no archive: they run Kafka as its users do.
  */
 final class ClassArchive {
-    private static final boolean IS_IN_TEST = System.getProperty("test.fork") != null;
+    static final boolean IS_IN_TEST = System.getProperty("test.fork") != null;
     private static final Path FOLDER = Path.of("target", "class-archives").toAbsolutePath();
     private static final Map<Product, List<String>> OPTIONS = new EnumMap<>(Product.class);
 

@@ -73,6 +73,8 @@ public final class KafkaAnswers {
     }
 
     /**
+     * Returns Kafka's answers to a scenario.
+     *
      * @param scenario unique in the test class
      * @param kafka gets the answers of a running Kafka; only called if {@link #needsKafka}
      */

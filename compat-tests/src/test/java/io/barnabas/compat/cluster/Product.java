@@ -29,6 +29,10 @@ public enum Product {
     APACHE_KAFKA(null) {
         @Override
         List<String> jvmOptions() {
+            if (ClassArchive.IS_IN_TEST) {
+                // Tests end before the second compiler and G1 pay off. Benchmarks run Kafka as its users do.
+                return List.of("-Xmx1G", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.awt.headless=true");
+            }
             // The options of Kafka's own start script, with a smaller heap, so that several brokers fit on one machine.
             return List.of(
                     "-Xmx1G",

@@ -34,7 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** {@code mirror verify}, with Apache Kafka as the source. */
-@Tag("slow")
+@Tag("long")
 class VerifyIT {
     private static final Map<String, String> EAGER_CLEANER = Map.of("log.cleaner.backoff.ms", "100");
     private static final Map<String, String> COMPACTED = Map.of(

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 
 import io.barnabas.compat.cluster.OwnKeys;
@@ -297,7 +298,9 @@ final class AdminScenario {
     }
 
     private static String text(TopicDescription topic) {
-        return topic.name() + " " + topic.isInternal() + " " + topic.partitions() + " " + topic.authorizedOperations();
+        // The order of a set of enums differs from one JVM to the next.
+        var operations = topic.authorizedOperations() == null ? null : new TreeSet<>(topic.authorizedOperations());
+        return topic.name() + " " + topic.isInternal() + " " + topic.partitions() + " " + operations;
     }
 
     private static String text(ListOffsetsResult.ListOffsetsResultInfo info) {

@@ -63,6 +63,13 @@ class CrashIT {
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)))
                     .all()
                     .get(60, TimeUnit.SECONDS);
+            // Waits for the leaders. If Kafka refuses a producer's first batch and then takes its second, it never
+            // takes the first.
+            Waiting.until(
+                    "the topic is known",
+                    Duration.ofSeconds(60),
+                    () -> admin.listTopics().names().get().contains(TOPIC));
+            LogEnds.of(admin, TOPIC);
             produceWithTwoCrashes(broker, input);
             assertEquals(
                     input.lines().size(),

@@ -45,6 +45,7 @@ class KafkaReadsOurFilesIT {
 
     /** Followers write their files themselves. */
     @Test
+    @Tag("long")
     void kafkaReadsFilesOfEveryNode() throws Exception {
         InThisJvm.quiet();
         try (var cluster = ChildCluster.started(Product.BARNABAS, folder.resolve("cluster"), SETTINGS)) {

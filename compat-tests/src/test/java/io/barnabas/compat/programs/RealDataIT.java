@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * Kafka's console producer and kcat write more than a million lines together, while a group of three console consumers
  * reads them. All programs run in processes of their own.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 class RealDataIT {
     private static final String TOPIC = "index";
@@ -43,7 +43,6 @@ class RealDataIT {
     }
 
     @Test
-    @Tag("long")
     void aMillionLinesThroughApacheKafka() throws Exception {
         everyLineComesOutOnceAndInOrder(Product.APACHE_KAFKA);
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.OwnKeys;
@@ -29,6 +30,9 @@ import org.apache.kafka.common.message.MetadataResponseData;
 final class Session implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern STACK_LINE = Pattern.compile("\\s+(at .*\\)|\\.\\.\\. \\d+ more)");
+    /** The programs list them in an order that differs from one JVM to the next. */
+    private static final Pattern VALID_STATES = Pattern.compile("(?<=Valid states are: ).*");
+
     private static final Pattern TEMPORARY = Pattern.compile("/\\S*/junit-?\\d+");
     private static final Map<Pattern, String> MASKS = Map.of(
             Pattern.compile("CreateTime:\\d+"), "CreateTime:T",
@@ -204,6 +208,10 @@ final class Session implements AutoCloseable {
             masked = mask.getKey().matcher(masked).replaceAll(mask.getValue());
         }
         masked = TEMPORARY.matcher(masked).replaceAll("FOLDER");
+        masked = VALID_STATES
+                .matcher(masked)
+                .replaceAll(states ->
+                        Stream.of(states.group().split(", ", -1)).sorted().collect(Collectors.joining(", ")));
         StringBuilder kept = new StringBuilder(TEMPORARY.matcher(label).replaceAll("FOLDER")).append('\n');
         for (String line : masked.split("\n")) {
             if (!STACK_LINE.matcher(line).matches()) {

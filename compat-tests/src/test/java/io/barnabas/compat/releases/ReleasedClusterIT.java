@@ -88,10 +88,17 @@ class ReleasedClusterIT {
         nodes.forEach(ChildBroker::close);
     }
 
+    /** With {@link #brokerFirstFromTheNewestRelease}, every CI run has each release and each order. */
+    @Tag("long")
+    @Test
+    void controllersFirstFromTheNewestRelease() throws Exception {
+        controllersFirst(Released.newest());
+    }
+
     /** New nodes work under an old active controller, and then an old broker under a new one. */
     @Tag("slow")
     @ParameterizedTest
-    @MethodSource("releases")
+    @MethodSource("olderReleases")
     void controllersFirst(Released release) throws Exception {
         run(release, List.of(BOTH, BOTH, BOTH, BROKER), () -> {
             for (int id : controllersWithTheActiveOneLast()) {

@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * restarts per node, {@code -Dseed=N} repeats the same input, and {@code -Dproduct=APACHE_KAFKA} runs the test with
  * Kafka.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(1_200)
 class ClusterExactlyOnceIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
