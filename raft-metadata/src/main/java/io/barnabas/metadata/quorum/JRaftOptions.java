@@ -17,6 +17,9 @@ final class JRaftOptions {
     private static final int MAX_CONNECT_TIMEOUT_MS = 500;
     private static final int MAX_REQUEST_TIMEOUT_MS = 5_000;
     private static final int SNAPSHOT_TIMEOUT_MS = 300_000;
+    /** JRaft also wakes a thread at this interval. At 1 ms, that cost an idle node 5 % of a core. */
+    private static final int MIN_ELECTION_DELAY_MS = 20;
+
     private static final int RESPONSE_THREADS = 3;
     private static final int IN_FLIGHT_PER_FOLLOWER = 64;
 
@@ -89,7 +92,7 @@ final class JRaftOptions {
         options.setReplicatorPipeline(true);
         options.setMaxReplicatorInflightMsgs(IN_FLIGHT_PER_FOLLOWER);
         options.setElectionHeartbeatFactor(Math.max(2, config.electionTimeoutMs() / config.heartbeatMs()));
-        options.setMaxElectionDelayMs(config.maxElectionDelayMs());
+        options.setMaxElectionDelayMs(Math.max(MIN_ELECTION_DELAY_MS, config.maxElectionDelayMs()));
         options.setOpenStatistics(false);
         return options;
     }
