@@ -17,6 +17,8 @@ import ch.qos.logback.core.read.ListAppender;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -71,6 +73,7 @@ class BarnabasTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A folder with open files cannot be deleted there")
     void ifTheDiskFailsTheBrokerClosesButTheJvmGoesOn() throws Exception {
         try (var broker = Barnabas.start();
                 var admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrapServers()))) {
