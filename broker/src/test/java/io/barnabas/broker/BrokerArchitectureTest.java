@@ -1,5 +1,7 @@
 package io.barnabas.broker;
 
+import java.util.IdentityHashMap;
+
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -53,6 +55,18 @@ class BrokerArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("..broker.network..")
+                .check(classes);
+    }
+
+    /** Such a map has another order in each run, so a simulation could not be repeated by its seed. */
+    @Test
+    void simulatedCodeHasNoIdentityHashMap() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("..broker.web..", "..broker.telemetry..")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(IdentityHashMap.class)
                 .check(classes);
     }
 

@@ -1,8 +1,7 @@
 package io.barnabas.broker.shard;
 
 import java.nio.ByteBuffer;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -56,7 +55,9 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
     private final BiConsumer<Effect, Moment> effects;
     private final Lost<S> lost;
     private final Outbox outbox = new Outbox();
-    private final Set<Ticket<?>> tickets = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** In the order of arrival, so that a simulation with the same seed fails them in the same order. */
+    private final Set<Ticket<?>> tickets = new LinkedHashSet<>();
+
     private long loadingSinceMs;
     private boolean loading;
     private LoadTurns.Turn turn;

@@ -3,9 +3,8 @@ package io.barnabas.storage.journal;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 import io.barnabas.protocol.TopicIdPartition;
@@ -279,7 +278,7 @@ public final class Journal {
     private void trim() {
         try {
             List<JournalFile> done;
-            var logs = Collections.<Journaled>newSetFromMap(new IdentityHashMap<>());
+            var logs = new LinkedHashSet<Journaled>();
             synchronized (this) {
                 done = List.copyOf(full);
                 done.forEach(file -> logs.addAll(file.logs()));

@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -23,7 +22,7 @@ final class JournalFile {
 
     private final Path path;
     private final FileChannel channel;
-    private final Set<Journaled> logs = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Journaled> logs = new LinkedHashSet<>();
     private long sequence;
 
     private JournalFile(Path path, FileChannel channel) {
