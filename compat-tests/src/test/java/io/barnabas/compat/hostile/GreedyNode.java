@@ -2,6 +2,8 @@ package io.barnabas.compat.hostile;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,9 @@ final class GreedyNode implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final ChildBroker broker;
+    /** An endpoint for client telemetry that never answers, so that all pushes wait in the node. */
+    private final ServerSocket silentCollector = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+
     private Uuid topicId;
 
     GreedyNode(Path home) throws IOException {
@@ -62,6 +67,7 @@ final class GreedyNode implements AutoCloseable {
                                 + " user_admin=%1$s user_app=%1$s user_other=%1$s;")
                         .formatted(PlainLogin.PASSWORD));
         settings.put("delegation.token.secret.key", "key");
+        settings.put("telemetry.otlp.endpoint", "http://127.0.0.1:" + silentCollector.getLocalPort());
         // Members stay for the whole test.
         for (var protocol : List.of("consumer", "share", "streams")) {
             settings.put("group." + protocol + ".session.timeout.ms", "1800000");
@@ -205,7 +211,9 @@ final class GreedyNode implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        broker.close();
+    public void close() throws IOException {
+        try (silentCollector) {
+            broker.close();
+        }
     }
 }

@@ -41,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class GreedyRequestsIT {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("greedy.only", ""));
     private static final int CONNECTIONS_OF_REQUEST = 24;
+    private static final int CONNECTIONS_THAT_PUSH = 200;
     private static final int INFLATIONS_OF_QUICK_RUN = 3;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -90,7 +91,9 @@ class GreedyRequestsIT {
                 var user = started.logIn(GreedyNode.GREEDY)) {
             node = started;
             node.setUp();
-            var samples = SampleRequest.about(GreedyNode.TOPIC, node.topicId(), StateHoard.LARGE, StateHoard.LARGE);
+            var samples = new ArrayList<>(
+                    SampleRequest.about(GreedyNode.TOPIC, node.topicId(), StateHoard.LARGE, StateHoard.LARGE));
+            samples.addAll(GreedyTelemetry.samples());
             assertEveryApiIsAmong(samples, user);
             for (var hoard : StateHoard.forSamples()) {
                 node.awaitSuccess(hoard.name(), () -> hoard.step().take(user, 0));
@@ -102,6 +105,7 @@ class GreedyRequestsIT {
             hoards.forEach(hoard -> step("hoard " + hoard.name(), () -> System.out.println(hoard.fill(user))));
             step("the other user begins something new", this::assertOtherCanBegin);
             samples.forEach(sample -> step("inflate " + sample.name(), () -> inflate(sample, user)));
+            step("connections that push metrics", () -> pushAtOnce(user));
             step(
                     "connections that wait",
                     () -> hold(300, Connection.frame(GreedyMessages.waitingFetch(5_000), (short) 12, 0, "")));
@@ -190,6 +194,20 @@ class GreedyRequestsIT {
             } finally {
                 crowd.forEach(PlainLogin::close);
             }
+        }
+    }
+
+    private void pushAtOnce(PlainLogin user) {
+        var crowd = new ArrayList<PlainLogin>();
+        try {
+            for (int i = 0; i < CONNECTIONS_THAT_PUSH; i++) {
+                crowd.add(node.logIn(GreedyNode.GREEDY));
+                crowd.get(i).send(Connection.frame(GreedyTelemetry.pushOfNewClient(user), (short) 0, 0, ""));
+            }
+            node.assertServesOther();
+            crowd.forEach(PlainLogin::receive);
+        } finally {
+            crowd.forEach(PlainLogin::close);
         }
     }
 

@@ -96,6 +96,7 @@ record StateHoard(String name, int steps, Step step) {
         all.addAll(ofGroups());
         all.addAll(ofProducers());
         all.addAll(ofSessions(topicId));
+        all.addAll(GreedyTelemetry.hoards());
         return all;
     }
 
