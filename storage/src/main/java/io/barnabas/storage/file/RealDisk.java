@@ -97,7 +97,7 @@ public final class RealDisk implements Disk {
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        if (WindowsFiles.ARE_IN_USE) {
+        if (WindowsFiles.IS_WINDOWS) {
             WindowsFiles.rename(from, to);
         } else {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
@@ -111,7 +111,7 @@ public final class RealDisk implements Disk {
 
     @Override
     public void forceDirectory(Path directory) throws IOException {
-        if (WindowsFiles.ARE_IN_USE) {
+        if (WindowsFiles.IS_WINDOWS) {
             // Java cannot open a directory there.
             return;
         }

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 final class Residency {
     private static final int FIRST_JAVA_WITH_ARENAS = 22;
-    private static final Optional<Probe> PROBE = WindowsFiles.ARE_IN_USE ? Optional.empty() : find();
+    private static final Optional<Probe> PROBE = WindowsFiles.IS_WINDOWS ? Optional.empty() : find();
 
     private Residency() {}
 

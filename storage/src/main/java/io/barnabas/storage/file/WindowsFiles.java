@@ -12,7 +12,7 @@ import java.nio.file.StandardCopyOption;
  * done, so Windows is for tests only.
  */
 final class WindowsFiles {
-    static final boolean ARE_IN_USE = File.separatorChar == '\\';
+    static final boolean IS_WINDOWS = File.separatorChar == '\\';
 
     private WindowsFiles() {}
 
