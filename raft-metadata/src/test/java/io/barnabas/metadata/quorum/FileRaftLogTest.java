@@ -22,7 +22,6 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import io.barnabas.harness.SeedRange;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,11 +39,6 @@ class FileRaftLogTest {
 
     @TempDir
     Path home;
-
-    @BeforeAll
-    static void limitSharedPools() {
-        JRaftOptions.limitSharedPools();
-    }
 
     private static FileRaftLog open(Path directory) {
         return open(directory, new MetadataSpace(directory, 0));
