@@ -30,18 +30,20 @@ import org.apache.kafka.common.message.MetadataResponseData;
 final class Session implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Pattern STACK_LINE = Pattern.compile("\\s+(at .*\\)|\\.\\.\\. \\d+ more)");
-    /** The programs list them in an order that differs from one JVM to the next. */
-    private static final Pattern VALID_STATES = Pattern.compile("(?<=Valid states are: ).*");
+    /** The programs list states and options in an order that differs from one JVM to the next. */
+    private static final Pattern UNORDERED =
+            Pattern.compile("(?<=Valid states are: ).*|\\[[a-z-]+\\](, \\[[a-z-]+\\])+");
 
     private static final Pattern TEMPORARY = Pattern.compile("/\\S*/junit-?\\d+");
-    private static final Map<Pattern, String> MASKS = Map.of(
-            Pattern.compile("CreateTime:\\d+"), "CreateTime:T",
+    /** The order matters, because the id of a topic looks like that of a member. */
+    private static final List<Map.Entry<Pattern, String>> MASKS = List.of(
+            Map.entry(Pattern.compile("CreateTime:\\d+"), "CreateTime:T"),
             // kcat names the partition that ended last, which may be any.
-            Pattern.compile("(?m): exiting$"), "",
-            Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}"), "UUID",
-            Pattern.compile("TopicId: [A-Za-z0-9_-]{22}"), "TopicId: ID",
+            Map.entry(Pattern.compile("(?m): exiting$"), ""),
+            Map.entry(Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}"), "UUID"),
+            Map.entry(Pattern.compile("TopicId: [A-Za-z0-9_-]{22}"), "TopicId: ID"),
             // The id that a member of a consumer group creates for itself.
-            Pattern.compile("(?m)(?<=\\s)(?=\\S*[A-Z])(?=\\S*[a-z])[A-Za-z0-9_-]{22}(?=\\s)"), "MEMBER");
+            Map.entry(Pattern.compile("(?m)(?<=\\s)(?=\\S*[A-Z])(?=\\S*[a-z])[A-Za-z0-9_-]{22}(?=\\s)"), "MEMBER"));
 
     private final List<ChildBroker> nodes;
     private final boolean ownScripts;
@@ -204,14 +206,14 @@ final class Session implements AutoCloseable {
 
     private void step(String label, String text) {
         String masked = withoutAddresses(OwnKeys.strip(text));
-        for (var mask : MASKS.entrySet()) {
+        for (var mask : MASKS) {
             masked = mask.getKey().matcher(masked).replaceAll(mask.getValue());
         }
         masked = TEMPORARY.matcher(masked).replaceAll("FOLDER");
-        masked = VALID_STATES
+        masked = UNORDERED
                 .matcher(masked)
-                .replaceAll(states ->
-                        Stream.of(states.group().split(", ", -1)).sorted().collect(Collectors.joining(", ")));
+                .replaceAll(
+                        list -> Stream.of(list.group().split(", ", -1)).sorted().collect(Collectors.joining(", ")));
         StringBuilder kept = new StringBuilder(TEMPORARY.matcher(label).replaceAll("FOLDER")).append('\n');
         for (String line : masked.split("\n")) {
             if (!STACK_LINE.matcher(line).matches()) {
