@@ -33,6 +33,11 @@ public final class Traffic implements AutoCloseable {
         readers.forEach(Reader::start);
     }
 
+    /** Makes the producers wait this long after each record or transaction. */
+    public void slowDown(Duration pause) {
+        workloads.forEach(workload -> workload.slowDown(pause));
+    }
+
     /** Waits until every producer has written more, and every consumer has read more. */
     public void awaitProgress(String when) throws InterruptedException {
         for (int i = 0; i < workloads.size(); i++) {

@@ -60,6 +60,8 @@ class ResizingIT {
     private static final int RECORD_BYTES = 100_000;
     /** So low that the moves of the ballast last until the test has killed something. */
     private static final String SLOWLY = " --rate 500K";
+    /** Keeps the new records far below that rate on any machine. Otherwise the commands refuse it. */
+    private static final Duration PAUSE_OF_PRODUCERS = Duration.ofMillis(20);
     /** What an operator had set on node 1 before. The commands must bring it back. */
     private static final ConfigEntry OWN_THROTTLE = new ConfigEntry("leader.replication.throttled.rate", "987654321");
 
@@ -120,6 +122,7 @@ class ResizingIT {
         var throttle = List.of(new AlterConfigOp(OWN_THROTTLE, AlterConfigOp.OpType.SET));
         admin.incrementalAlterConfigs(Map.of(broker("1"), throttle)).all().get();
         traffic = new Traffic(admin, server, 1);
+        traffic.slowDown(PAUSE_OF_PRODUCERS);
         traffic.awaitProgress("on one node");
     }
 
