@@ -447,6 +447,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <!-- In the order of the file system, a class of many minutes may begin last and run alone. -->
+            <runOrder>alphabetical</runOrder>
             <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>

@@ -50,7 +50,7 @@ final class GreedyNode implements AutoCloseable {
 
     private final ChildBroker broker;
     /** An endpoint for client telemetry that never answers, so that all pushes wait in the node. */
-    private final ServerSocket silentCollector = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket silentCollector = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
 
     private Uuid topicId;
 

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.compat.differential.Connection;
 import io.barnabas.compat.differential.SampleRequest;
+import io.barnabas.harness.Rotation;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -43,6 +44,10 @@ class GreedyRequestsIT {
     private static final int CONNECTIONS_OF_REQUEST = 24;
     private static final int CONNECTIONS_THAT_PUSH = 200;
     private static final int INFLATIONS_OF_QUICK_RUN = 3;
+    /** A thorough run of all requests takes ten minutes, so CI has one run with a few, and a few hoards alone. */
+    private static final int REQUESTS_IN_CI = 8;
+
+    private static final int HOARDS_IN_CI = 4;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path home;
@@ -59,9 +64,13 @@ class GreedyRequestsIT {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void withEveryInflation(long seed) throws IOException {
         run(seed, true);
+    }
+
+    static List<Long> seeds() {
+        return Rotation.sample(List.of(1L, 2L, 3L), 1);
     }
 
     /** When hoards follow each other, the first fills their pool, which hides what the pool forgets to count. */
@@ -69,7 +78,7 @@ class GreedyRequestsIT {
     @TestFactory
     Stream<DynamicTest> eachHoardAlone() {
         var hoards = StateHoard.all(() -> node.topicId());
-        return hoards.stream()
+        return Rotation.sample(hoards, HOARDS_IN_CI).stream()
                 .filter(hoard -> ONLY.matcher(hoard.name()).find())
                 .map(hoard -> DynamicTest.dynamicTest(hoard.name(), () -> {
                     try (var started = new GreedyNode(home.resolve("node-" + hoards.indexOf(hoard)));
@@ -104,7 +113,8 @@ class GreedyRequestsIT {
             Collections.shuffle(hoards, random);
             hoards.forEach(hoard -> step("hoard " + hoard.name(), () -> System.out.println(hoard.fill(user))));
             step("the other user begins something new", this::assertOtherCanBegin);
-            samples.forEach(sample -> step("inflate " + sample.name(), () -> inflate(sample, user)));
+            var inflated = isThorough ? Rotation.sample(samples, REQUESTS_IN_CI) : samples;
+            inflated.forEach(sample -> step("inflate " + sample.name(), () -> inflate(sample, user)));
             step("connections that push metrics", () -> pushAtOnce(user));
             step(
                     "connections that wait",

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.barnabas.compat.mirror.Guide.RECORDS;
 import static io.barnabas.compat.mirror.OrderWriter.TOPIC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -37,9 +38,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("slow")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class GuideIT {
-    /** A release is checked with ten million. */
-    private static final long RECORDS = Long.getLong("records", 100_000);
-
     /** So many new orders show that the applications work. */
     private static final long SOME = 1_000;
 
