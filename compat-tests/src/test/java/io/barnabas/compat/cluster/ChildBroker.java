@@ -423,8 +423,13 @@ public final class ChildBroker implements AutoCloseable {
 
     /** Stops the process with SIGTERM, waits until it has ended, and returns its exit code. */
     public int stop() {
+        return stop(STOP_DEADLINE);
+    }
+
+    public int stop(Duration deadline) {
         process.destroy();
-        return awaitEnd();
+        await(process, deadline);
+        return process.exitValue();
     }
 
     /** Freezes the process with SIGSTOP. Its connections stay open. */
@@ -494,10 +499,14 @@ public final class ChildBroker implements AutoCloseable {
     }
 
     private static void await(Process process) {
+        await(process, STOP_DEADLINE);
+    }
+
+    private static void await(Process process, Duration deadline) {
         try {
-            if (!process.waitFor(STOP_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(deadline.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException("process " + process.pid() + " did not stop in " + STOP_DEADLINE);
+                throw new IllegalStateException("process " + process.pid() + " did not stop in " + deadline);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -38,6 +38,8 @@ class ManyPartitionsIT {
     private static final int MAX_DESCRIPTORS = 6_000;
 
     private static final int MAX_THREADS = 100;
+    /** The stop syncs every partition, on a disk that other tests use too. */
+    private static final Duration STOP_DEADLINE = Duration.ofMinutes(5);
 
     @TempDir
     Path folder;
@@ -57,7 +59,7 @@ class ManyPartitionsIT {
             System.out.printf("restart after a kill: %.1f s%n", (System.nanoTime() - started) / 1e9);
             write(broker);
             started = System.nanoTime();
-            assertEquals(143, broker.stop());
+            assertEquals(143, broker.stop(STOP_DEADLINE));
             System.out.printf("clean stop: %.1f s%n", (System.nanoTime() - started) / 1e9);
             started = System.nanoTime();
             broker.start();
