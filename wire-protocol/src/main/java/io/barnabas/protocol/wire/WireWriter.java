@@ -21,8 +21,11 @@ public final class WireWriter {
     private static final int DEFAULT_CAPACITY_BYTES = 256;
     /** Records up to this size are copied, because that costs less than to send one more chunk. */
     private static final int SMALL_RECORDS_BYTES = 512;
+    /** Below half of G1's smallest region. A larger array needs adjacent free regions, which a full heap may lack. */
+    static final int PIECE_BYTES = 256 << 10;
 
     private final int maxBytes;
+    private final boolean divides;
     private final List<Chunk> sealed = new ArrayList<>(0);
     private int sealedBytes;
     private byte[] memory;
@@ -30,22 +33,33 @@ public final class WireWriter {
     private int start;
 
     private int position;
+    /** The bytes of the full arrays since the last chunk of records. */
+    private int bytesOfPieces;
+
+    private int openTaggedFields;
 
     public WireWriter() {
         this(DEFAULT_CAPACITY_BYTES);
     }
 
     public WireWriter(int initialCapacityBytes) {
-        this(initialCapacityBytes, Integer.MAX_VALUE);
+        this(initialCapacityBytes, Integer.MAX_VALUE, false);
     }
 
     /**
+     * Creates a writer for the network, which divides a large message into {@link #chunks} of modest size.
+     *
      * @param maxBytes maximum number of bytes between two chunks of records; more cause a {@link
      *     MessageTooLargeException}
      */
     public WireWriter(int initialCapacityBytes, int maxBytes) {
+        this(initialCapacityBytes, maxBytes, true);
+    }
+
+    private WireWriter(int initialCapacityBytes, int maxBytes, boolean divides) {
         memory = new byte[initialCapacityBytes];
         this.maxBytes = maxBytes;
+        this.divides = divides;
     }
 
     public int sizeBytes() {
@@ -196,6 +210,7 @@ public final class WireWriter {
                 copy(bytes.buffer());
             } else {
                 seal();
+                bytesOfPieces = 0;
                 sealed.add(chunk);
                 sealedBytes = Math.addExact(sealedBytes, chunk.sizeBytes());
             }
@@ -226,6 +241,7 @@ public final class WireWriter {
     public int beginTagged(int tag) {
         unsignedVarint(tag);
         room(1);
+        openTaggedFields++;
         return ++position - start;
     }
 
@@ -245,6 +261,7 @@ public final class WireWriter {
         position = from - 1;
         unsignedVarint(size);
         position += size;
+        openTaggedFields--;
     }
 
     /** Returns what was written, in order. Nothing may be written afterwards. */
@@ -306,15 +323,27 @@ public final class WireWriter {
         }
     }
 
-    /** Moves the bytes that are not yet part of a chunk to a larger array. The chunks keep the old array. */
+    /**
+     * Begins a new piece, or moves the bytes that are not yet part of a chunk to a larger array. The chunks keep the
+     * old array.
+     */
     private void grow(int count) {
         int used = position - start;
         int needed = Math.addExact(used, count);
-        if (needed > maxBytes) {
+        if (needed > maxBytes - bytesOfPieces) {
             throw new MessageTooLargeException("the message would have more than " + maxBytes + " bytes");
         }
-        var larger =
-                new byte[Math.max(needed, (int) Math.min(2L * used + DEFAULT_CAPACITY_BYTES, Integer.MAX_VALUE - 8))];
+        long doubled = 2L * used + DEFAULT_CAPACITY_BYTES;
+        // An open tagged field must stay in one array, because its end may move it.
+        if (divides && doubled > PIECE_BYTES && openTaggedFields == 0) {
+            seal();
+            bytesOfPieces += used;
+            memory = new byte[Math.max(count, PIECE_BYTES)];
+            start = 0;
+            position = 0;
+            return;
+        }
+        var larger = new byte[Math.max(needed, (int) Math.min(doubled, Integer.MAX_VALUE - 8))];
         System.arraycopy(memory, start, larger, 0, used);
         memory = larger;
         start = 0;
