@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -40,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 final class ConnectCluster implements AutoCloseable {
     private static final int FILES = 4;
     private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration REST_PATIENCE = Duration.ofSeconds(5);
 
     private final String bootstrapServers;
     private final Map<String, String> overrides;
@@ -97,8 +99,15 @@ final class ConnectCluster implements AutoCloseable {
         try (var consumer = consumer()) {
             var partitions = files.stream().map(ConnectCluster::partition).toList();
             var before = consumer.endOffsets(partitions);
+            var lookedNanos = new AtomicLong(System.nanoTime());
             Waiting.until("Connect makes progress", PATIENCE, () -> {
                 workers.forEach(Worker::assertAlive);
+                if (System.nanoTime() - lookedNanos.get() > REST_PATIENCE.toNanos()) {
+                    for (var file : files) {
+                        workers.get(0).restartIfItsLeaderWasKilled(file);
+                    }
+                    lookedNanos.set(System.nanoTime());
+                }
                 var now = consumer.endOffsets(partitions);
                 return partitions.stream().allMatch(partition -> now.get(partition) > before.get(partition));
             });
@@ -276,6 +285,28 @@ final class ConnectCluster implements AutoCloseable {
                     return false;
                 }
             });
+        }
+
+        /**
+         * A task that starts asks the leading worker to fence its predecessors, and fails for good if that worker is
+         * killed just then. An operator would restart it. Tasks that fail for other reasons stay failed.
+         */
+        void restartIfItsLeaderWasKilled(Path file) throws InterruptedException {
+            var task = address + "/connectors/" + file.getFileName() + "/tasks/0/";
+            var status = HttpRequest.newBuilder(URI.create(task + "status")).timeout(REST_PATIENCE);
+            var restart = HttpRequest.newBuilder(URI.create(task + "restart"))
+                    .timeout(REST_PATIENCE)
+                    .POST(HttpRequest.BodyPublishers.noBody());
+            try {
+                var text = http.send(status.build(), HttpResponse.BodyHandlers.ofString())
+                        .body();
+                if (text.contains("\"FAILED\"") && text.contains("IO Error trying to forward REST request")) {
+                    System.out.println("restarting the task of " + file.getFileName());
+                    http.send(restart.build(), HttpResponse.BodyHandlers.discarding());
+                }
+            } catch (IOException starting) {
+                // The next look repeats it.
+            }
         }
 
         @Override
