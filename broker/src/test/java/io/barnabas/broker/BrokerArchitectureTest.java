@@ -58,7 +58,7 @@ class BrokerArchitectureTest {
                 .check(classes);
     }
 
-    /** Such a map has another order in each run, so a simulation could not be repeated by its seed. */
+    /** Its iteration order differs between runs, so the same seed would not repeat a simulation. */
     @Test
     void simulatedCodeHasNoIdentityHashMap() {
         noClasses()

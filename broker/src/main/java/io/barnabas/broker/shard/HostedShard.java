@@ -55,7 +55,7 @@ final class HostedShard<S extends Shard> implements Replay.Listener {
     private final BiConsumer<Effect, Moment> effects;
     private final Lost<S> lost;
     private final Outbox outbox = new Outbox();
-    /** In the order of arrival, so that a simulation with the same seed fails them in the same order. */
+    /** Ordered by arrival, so that the shard fails open requests in an order that a simulation can repeat. */
     private final Set<Ticket<?>> tickets = new LinkedHashSet<>();
 
     private long loadingSinceMs;

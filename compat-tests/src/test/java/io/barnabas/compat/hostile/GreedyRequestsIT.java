@@ -44,7 +44,7 @@ class GreedyRequestsIT {
     private static final int CONNECTIONS_OF_REQUEST = 24;
     private static final int CONNECTIONS_THAT_PUSH = 200;
     private static final int INFLATIONS_OF_QUICK_RUN = 3;
-    /** A thorough run of all requests takes ten minutes, so CI has one run with a few, and a few hoards alone. */
+    /** The long test takes ten minutes with all requests, so CI runs it with only this many. */
     private static final int REQUESTS_IN_CI = 8;
 
     private static final int HOARDS_IN_CI = 4;

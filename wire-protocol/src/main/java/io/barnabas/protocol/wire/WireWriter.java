@@ -33,7 +33,7 @@ public final class WireWriter {
     private int start;
 
     private int position;
-    /** The bytes of the full arrays since the last chunk of records. */
+    /** The bytes in finished pieces since the last records. They count against {@link #maxBytes}. */
     private int bytesOfPieces;
 
     private int openTaggedFields;
@@ -334,7 +334,7 @@ public final class WireWriter {
             throw new MessageTooLargeException("the message would have more than " + maxBytes + " bytes");
         }
         long doubled = 2L * used + DEFAULT_CAPACITY_BYTES;
-        // An open tagged field must stay in one array, because its end may move it.
+        // A tagged field must stay in one array, because endTagged may shift its bytes to insert their length.
         if (divides && doubled > PIECE_BYTES && openTaggedFields == 0) {
             seal();
             bytesOfPieces += used;
