@@ -139,7 +139,8 @@ public final class FaultMatrix {
             nodes.electPreferredLeaders();
             verdicts = combination.run(nodes, RUN + began);
         } catch (Exception | Error e) {
-            System.out.printf(ROW, combination.fault(), combination.target(), "FAILED: " + e.getMessage());
+            System.out.printf(ROW, combination.fault(), combination.target(), "FAILED: " + e);
+            e.printStackTrace(System.out);
             return false;
         }
         var cells = verdicts.values().stream()

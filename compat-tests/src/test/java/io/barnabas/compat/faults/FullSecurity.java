@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
@@ -76,7 +77,9 @@ final class FullSecurity implements Security {
         settings.put("listener.name.plaintext.scram-sha-256.connections.max.reauth.ms", SESSION_MS);
         settings.put(
                 "listener.name.plaintext.plain.sasl.jaas.config",
-                Jaas.PLAIN_MODULE + " required user_operator=\"" + PASSWORD + "\" user_probe=\"" + PASSWORD + "\";");
+                Stream.of(User.OPERATOR, User.PROBE, User.IDLER)
+                        .map(user -> " user_" + name(user) + "=\"" + PASSWORD + "\"")
+                        .collect(Collectors.joining("", Jaas.PLAIN_MODULE + " required", ";")));
         settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:CN=" + NODE + ";User:" + NODE + ";User:operator");
         return settings;
@@ -136,7 +139,7 @@ final class FullSecurity implements Security {
     }
 
     @Override
-    public Optional<String> plainLogin(int port) {
-        return port == Node.PORT ? Optional.of("\0" + name(User.PROBE) + "\0" + PASSWORD) : Optional.empty();
+    public Optional<String> plainLogin(User user, int port) {
+        return port == Node.PORT ? Optional.of("\0" + name(user) + "\0" + PASSWORD) : Optional.empty();
     }
 }

@@ -26,7 +26,7 @@ final class IdleClients implements AutoCloseable {
 
     private void fill(Node node, int port) throws IOException {
         for (int i = 0; i <= LIMIT; i++) {
-            var connection = Probe.connect(node, port);
+            var connection = Probe.connect(node, port, Security.User.IDLER);
             if (connection.isEmpty()) {
                 return;
             }

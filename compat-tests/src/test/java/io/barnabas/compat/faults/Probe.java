@@ -37,6 +37,10 @@ final class Probe implements Closeable {
 
     /** Returns nothing if the node refuses or closes the connection, or does not answer the first request. */
     static Optional<Probe> connect(Node node, int port) throws IOException {
+        return connect(node, port, Security.User.PROBE);
+    }
+
+    static Optional<Probe> connect(Node node, int port, Security.User user) throws IOException {
         var probe = new Probe();
         probe.socket.bind(new InetSocketAddress(Network.PROBES, 0));
         try {
@@ -44,7 +48,7 @@ final class Probe implements Closeable {
             probe.socket.setSoTimeout(TIMEOUT_MS);
             probe.socket = node.security().secure(probe.socket);
             probe.ask(new ApiVersionsRequest.Builder().build(API_VERSIONS_VERSION));
-            var login = node.security().plainLogin(port);
+            var login = node.security().plainLogin(user, port);
             if (login.isPresent()) {
                 probe.logIn(login.get());
             }

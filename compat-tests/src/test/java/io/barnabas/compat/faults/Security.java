@@ -18,7 +18,9 @@ interface Security {
         WRITER,
         TRANSACTOR,
         READER,
-        PROBE
+        PROBE,
+        /** Not PROBE, because at the limit a node closes the oldest connection of the user that has most. */
+        IDLER
     }
 
     default Map<String, String> ofNode(String host) {
@@ -43,7 +45,7 @@ interface Security {
     }
 
     /** The message with which a probe logs in with PLAIN at a port; empty if it need not. */
-    default Optional<String> plainLogin(int port) {
+    default Optional<String> plainLogin(User user, int port) {
         return Optional.empty();
     }
 }
