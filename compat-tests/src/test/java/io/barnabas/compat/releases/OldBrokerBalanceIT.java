@@ -32,7 +32,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class OldBrokerBalanceIT {
     private static final Map<String, String> SETTINGS = Map.of(
             "auto.balance.enable", "true",
-            "auto.balance.interval.ms", "100",
+            // The new controller waits three intervals for reports, and a broker must connect to it again first.
+            "auto.balance.interval.ms", "3000",
             "auto.balance.stable.ms", "500",
             "auto.balance.pause.ms", "500",
             "auto.balance.disk.percent", "100");
