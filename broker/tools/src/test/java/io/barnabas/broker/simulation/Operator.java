@@ -75,6 +75,8 @@ final class Operator {
     }
 
     void start() {
+        // The command takes the topics from one broker, which may not have heard of the newest yet.
+        source.awaitMetadata();
         var servers = source.machines().stream()
                 .map(machine -> "broker" + machine.nodeId() + ":9092")
                 .collect(Collectors.joining(","));

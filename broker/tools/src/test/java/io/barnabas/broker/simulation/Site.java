@@ -99,6 +99,14 @@ final class Site {
                 () -> machines().stream().allMatch(this::isActive) && cluster.isHealthy() && cluster.isCommitted());
     }
 
+    /** Waits until each node that serves has the metadata that is the newest now. */
+    void awaitMetadata() {
+        long newest = cluster.newestImage().index();
+        time.poll(this + " has spread its metadata", () -> machines().stream()
+                .map(SimulatedMachine::node)
+                .allMatch(node -> !node.isServing() || node.image().index() >= newest));
+    }
+
     private boolean isActive(SimulatedMachine machine) {
         var node = machine.node();
         return node.isServing()
