@@ -1,18 +1,19 @@
 package io.barnabas.broker.testing;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.barnabas.harness.AcceptLoop;
 
 /** Forwards connections from one loopback port to another. While it is stopped, its port refuses connections. */
 public final class TestProxy implements AutoCloseable {
     private final int port;
-    private final List<Closeable> open = new ArrayList<>();
+    private final List<Socket> open = new CopyOnWriteArrayList<>();
+    private AcceptLoop server;
     private volatile int target;
 
     /** Starts the proxy. */
@@ -24,22 +25,10 @@ public final class TestProxy implements AutoCloseable {
     /** Starts the proxy again after {@link #close}, perhaps for another node. */
     public synchronized void start(int newTarget) throws IOException {
         target = newTarget;
-        var server = new ServerSocket();
-        server.setReuseAddress(true);
-        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        open.add(server);
-        inBackground(() -> {
-            while (true) {
-                forward(server, server.accept());
-            }
-        });
+        server = new AcceptLoop(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), this::forward);
     }
 
-    private synchronized void forward(ServerSocket server, Socket client) throws IOException {
-        if (server.isClosed()) {
-            client.close();
-            return;
-        }
+    private void forward(Socket client) {
         var node = new Socket();
         open.add(client);
         open.add(node);
@@ -57,7 +46,7 @@ public final class TestProxy implements AutoCloseable {
 
     /** Whether it has accepted a connection since its last start. */
     public synchronized boolean isInUse() {
-        return open.size() > 1;
+        return !open.isEmpty();
     }
 
     private static void copy(Socket from, Socket to) throws IOException {
@@ -87,6 +76,7 @@ public final class TestProxy implements AutoCloseable {
     /** Closes the port and all connections. */
     @Override
     public synchronized void close() throws IOException {
+        server.close();
         for (var socket : open) {
             socket.close();
         }

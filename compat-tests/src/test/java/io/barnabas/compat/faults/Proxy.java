@@ -1,18 +1,19 @@
 package io.barnabas.compat.faults;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import io.barnabas.harness.AcceptLoop;
 
 /** Forwards a port to the same port of a node. While it is stopped, it refuses connections. Any thread. */
 final class Proxy {
     private final InetSocketAddress own;
     private final InetSocketAddress target;
-    private final List<Closeable> open = new ArrayList<>();
+    private final List<Socket> open = new CopyOnWriteArrayList<>();
+    private AcceptLoop server;
 
     /** Starts the proxy. */
     Proxy(String ownIp, String targetIp, int port) throws IOException {
@@ -22,40 +23,27 @@ final class Proxy {
     }
 
     synchronized void start() throws IOException {
-        var server = new ServerSocket();
-        open.add(server);
-        server.setReuseAddress(true);
-        server.bind(own);
-        new Thread(() -> accept(server), "proxy").start();
+        server = new AcceptLoop(own, this::forward);
     }
 
     /** Closes the port and all connections. */
     synchronized void stop() throws IOException {
-        while (!open.isEmpty()) {
-            open.remove(0).close();
+        server.close();
+        for (var socket : open) {
+            socket.close();
         }
+        open.clear();
     }
 
-    private void accept(ServerSocket server) {
-        try {
-            while (true) {
-                var caller = server.accept();
-                new Thread(() -> serve(server, caller), "proxy-to-node").start();
-            }
-        } catch (IOException stopped) {
-            // The next start has its own thread.
-        }
+    private void forward(Socket caller) {
+        var node = new Socket();
+        open.addAll(List.of(caller, node));
+        new Thread(() -> serve(caller, node), "proxy-to-node").start();
     }
 
-    private void serve(ServerSocket server, Socket caller) {
+    private void serve(Socket caller, Socket node) {
         try (caller;
-                var node = new Socket()) {
-            synchronized (this) {
-                if (server.isClosed()) {
-                    return;
-                }
-                open.addAll(List.of(caller, node));
-            }
+                node) {
             node.connect(target);
             new Thread(() -> pass(node, caller), "proxy-from-node").start();
             pass(caller, node);

@@ -4,7 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.concurrent.BlockingQueue;
@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.barnabas.harness.AcceptLoop;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -21,6 +22,7 @@ import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
+import io.barnabas.storage.testing.FreePorts;
 
 /**
  * A node that answers only ApiVersions itself. The test decides how it responds to all other requests: correctly,
@@ -49,20 +51,23 @@ final class FakePeer implements AutoCloseable {
     volatile boolean isSilent;
 
     private final AtomicInteger greetings = new AtomicInteger();
-    private final ServerSocket server;
+    private final AcceptLoop server;
     private final CopyOnWriteArrayList<Socket> sockets = new CopyOnWriteArrayList<>();
 
     FakePeer() throws IOException {
-        this(0);
+        // Some tests listen on the port again later, so the system must not hand it out in between.
+        this(FreePorts.take(1).get(0));
     }
 
     FakePeer(int port) throws IOException {
-        server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
-        start(this::acceptAll);
+        server = new AcceptLoop(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), socket -> {
+            sockets.add(socket);
+            start(() -> serve(socket));
+        });
     }
 
     int port() {
-        return server.getLocalPort();
+        return server.port();
     }
 
     int connections() {
@@ -78,18 +83,6 @@ final class FakePeer implements AutoCloseable {
         var thread = new Thread(task, "fake-peer");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    private void acceptAll() {
-        try {
-            while (true) {
-                var socket = server.accept();
-                sockets.add(socket);
-                start(() -> serve(socket));
-            }
-        } catch (IOException e) {
-            // The test has closed the connection.
-        }
     }
 
     private void serve(Socket socket) {
