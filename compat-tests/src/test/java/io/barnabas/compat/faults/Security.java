@@ -19,7 +19,7 @@ interface Security {
         TRANSACTOR,
         READER,
         PROBE,
-        /** Not PROBE, because at the limit a node closes the oldest connection of the user that has most. */
+        /** The user of {@link IdleClients}. At its limit, a node closes a connection of the user that has most. */
         IDLER
     }
 

@@ -99,7 +99,7 @@ final class Site {
                 () -> machines().stream().allMatch(this::isActive) && cluster.isHealthy() && cluster.isCommitted());
     }
 
-    /** Waits until each node that serves has the metadata that is the newest now. */
+    /** Waits until each node that serves has reached the current metadata offset. */
     void awaitMetadata() {
         long newest = cluster.newestImage().index();
         time.poll(this + " has spread its metadata", () -> machines().stream()
