@@ -174,13 +174,6 @@
         </dependency>
       </dependencies>
     </profile>
-    <profile>
-      <!-- The slow tests of this module mostly wait, and their brokers run inside the test's JVM. -->
-      <id>slow</id>
-      <properties>
-        <test.forks>2</test.forks>
-      </properties>
-    </profile>
   </profiles>
 
   <build>

@@ -63,22 +63,22 @@ tests:
               summary: The disk of /data on a is almost full, or will be within a day
               description: docs/guides/recover.md explains how to free space before the broker rejects records.
 
-  - name: a certificate has ten days left, and its successor is broken
+  - name: a certificate has seven days and three hours left, and its successor is broken
     interval: 5m
     input_series:
-      - {series: 'barnabas_tls_certificate_expiry_timestamp_seconds{instance="a",listener="SSL"}', values: "864000x1200"}
-      - {series: 'barnabas_tls_renewal_refused{instance="a",listener="SSL"}', values: "0x600 1x600"}
+      - {series: 'barnabas_tls_certificate_expiry_timestamp_seconds{instance="a",listener="SSL"}', values: "615600x60"}
+      - {series: 'barnabas_tls_renewal_refused{instance="a",listener="SSL"}', values: "0x30 1x30"}
     alert_rule_test:
-      - {eval_time: 2d, alertname: CertificateExpires}
-      - {eval_time: 2d, alertname: CertificateRefused}
-      - eval_time: 4d
+      - {eval_time: 2h, alertname: CertificateExpires}
+      - {eval_time: 2h, alertname: CertificateRefused}
+      - eval_time: 4h
         alertname: CertificateExpires
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, listener: SSL}
             exp_annotations:
               summary: The certificate of SSL on a expires soon, or has expired
               description: Replace the keystore. The node loads it without a restart; see docs/reference/security.md.
-      - eval_time: 4d
+      - eval_time: 4h
         alertname: CertificateRefused
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, listener: SSL}

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,10 +29,12 @@ class EffectiveKeysTest {
     @Test
     void everyEffectiveKeyIsReadSomewhere() throws IOException {
         var sources = sources();
+        // To search all sources for each part of each key would take seconds.
+        var quoted = new HashSet<>(List.of(sources.split("\"", -1)));
         var idle = new ArrayList<String>();
         for (var key : EffectiveKeys.BROKER) {
             assertTrue(ConfigTable.BROKER.contains(key), key);
-            if (!isNamedIn(sources, key)
+            if (!isNamedIn(quoted, key)
                     && !isReadForGroups(sources, key)
                     && topicKeys(key).stream().noneMatch(topicKey -> sources.contains('"' + topicKey + '"'))) {
                 idle.add(key);
@@ -73,18 +76,15 @@ class EffectiveKeysTest {
     }
 
     /** The keys of security and quotas are put together from parts, such as "ssl.keystore." and "type". */
-    private static boolean isNamedIn(String sources, String key) {
-        return key.matches("(ssl|sasl|quota|controller\\.quota)\\..*")
-                ? hasParts(sources, key)
-                : sources.contains('"' + key + '"');
+    private static boolean isNamedIn(Set<String> quoted, String key) {
+        return key.matches("(ssl|sasl|quota|controller\\.quota)\\..*") ? hasParts(quoted, key) : quoted.contains(key);
     }
 
-    private static boolean hasParts(String sources, String text) {
-        return sources.contains('"' + text + '"')
+    private static boolean hasParts(Set<String> quoted, String text) {
+        return quoted.contains(text)
                 || IntStream.range(1, text.length())
                         .filter(at -> text.charAt(at) == '.' || text.charAt(at - 1) == '.')
-                        .anyMatch(at -> sources.contains('"' + text.substring(0, at) + '"')
-                                && hasParts(sources, text.substring(at)));
+                        .anyMatch(at -> quoted.contains(text.substring(0, at)) && hasParts(quoted, text.substring(at)));
     }
 
     private static List<String> topicKeys(String brokerKey) {

@@ -30,6 +30,7 @@ final class ClassArchive {
     private ClassArchive() {}
 
     /** The JVM options that use the archive. The first call creates it. */
+    @SuppressWarnings("try") // The lock only has to be held.
     static synchronized List<String> options(Product product) throws IOException {
         if (!IS_IN_TEST || !product.runsFromClassPath()) {
             return List.of();
@@ -37,9 +38,12 @@ final class ClassArchive {
         if (!OPTIONS.containsKey(product)) {
             // The broker that writes the archive comes here too.
             OPTIONS.put(product, List.of());
-            var archive = FOLDER.resolve(product + "-" + version(product) + ".jsa");
-            if (!Files.exists(archive)) {
-                create(product, archive);
+            var archive = FOLDER.resolve(product.name()).resolve(version(product) + ".jsa");
+            // The forks need it at the same moment. Those that wait leave the CPU to the one that writes it.
+            try (var lock = FolderLock.take(archive.getParent())) {
+                if (!Files.exists(archive)) {
+                    create(product, archive);
+                }
             }
             OPTIONS.put(product, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off"));
         }
@@ -54,9 +58,8 @@ final class ClassArchive {
         return Runtime.version() + "-" + Integer.toHexString(jars.toList().hashCode());
     }
 
-    /** Another fork may do the same at the same time. */
     private static void create(Product product, Path archive) throws IOException {
-        var home = Files.createTempDirectory(Files.createDirectories(FOLDER), product.name());
+        var home = Files.createTempDirectory(archive.getParent(), "broker");
         var written = home.resolve("written.jsa");
         var options = List.of("-XX:TieredStopAtLevel=1", "-XX:ArchiveClassesAtExit=" + written);
         try (var broker = new ChildBroker(product, home, Map.of("offsets.topic.num.partitions", "1"), options)) {

@@ -63,7 +63,7 @@ class DifferentialIT {
                 : comparisons;
     }
 
-    /** {@link GroupDifferentialIT} runs the others, so that two JVMs can share the work. */
+    /** {@link GroupDifferentialIT} and {@link GroupTimersDifferentialIT} run the others, each in another JVM. */
     private static List<Scenario> withoutGroups() {
         var ofGroups = groupScenarios().stream().map(Scenario::name).toList();
         return scenarios().stream()

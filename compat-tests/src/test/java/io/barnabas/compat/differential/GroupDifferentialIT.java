@@ -16,7 +16,10 @@ class GroupDifferentialIT {
 
     @TestFactory
     Stream<DynamicTest> sameAnswers() {
+        var scenarios = DifferentialIT.groupScenarios().stream()
+                .filter(scenario -> !GroupTimersDifferentialIT.includes(scenario))
+                .toList();
         return new Comparisons(KafkaAnswers.of(getClass()), home, SetUp.ONE_NODE)
-                .of(DifferentialIT.groupScenarios(), (scenario, lines) -> {});
+                .of(scenarios, (scenario, lines) -> {});
     }
 }
