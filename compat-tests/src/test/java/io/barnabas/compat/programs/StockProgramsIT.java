@@ -85,6 +85,9 @@ class StockProgramsIT {
                     "cleanup.policy=delete");
             session.run(TOPICS, "--create", "--topic", "tp-2");
             session.run(TOPICS, "--create", "--topic", "tp_3.x", "--replica-assignment", "1,1");
+            // The program prints topics in the order of a HashMap. For three, its size differs between JDK 17 and 25.
+            session.run(TOPICS, "--create", "--topic", "tp-5");
+            session.untilTopic("tp-5", 1);
             session.untilTopic("tp-1", 3);
             session.untilTopic("tp-2", 1);
             session.untilTopic("tp_3.x", 2);
