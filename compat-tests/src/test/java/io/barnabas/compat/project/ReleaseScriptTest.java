@@ -76,6 +76,13 @@ class ReleaseScriptTest {
     }
 
     @Test
+    void theCallersOptionsDoNotReachTheTests() throws IOException {
+        var options = "MAVEN_ARGS=-Dmaven.test.failure.ignore MAVEN_OPTS=-Dseeds=1 JAVA_OPTS=-Dproduct=APACHE_KAFKA";
+        var tests = "test -z \"$MAVEN_ARGS$MAVEN_OPTS$JAVA_OPTS\" && report FirstIT";
+        assertCode(0, run(options + " bin/release long:First", tests));
+    }
+
+    @Test
     void filesAreMadeOnlyAfterAllChecks() throws IOException {
         assertCode(1, run("bin/release files", ""));
         assertEquals(
