@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
+import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.Threads;
 import org.slf4j.Logger;
@@ -27,12 +28,11 @@ import org.slf4j.LoggerFactory;
 public final class Exporter implements AutoCloseable {
     static final int MAX_QUEUED_BYTES = 8 << 20;
     static final int TIMEOUT_MS = 10_000;
-    static final long FIRST_PAUSE_MS = 1_000;
-    static final long LONGEST_PAUSE_MS = 30_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
     private static final int BATCH_BYTES = 1 << 20;
-    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(1_000, 30_000);
+    private static final long WARNING_INTERVAL_MS = 300_000;
     /** OTLP allows a request to be repeated only after these statuses. */
     private static final Set<Integer> TEMPORARY = Set.of(429, 502, 503, 504);
 
@@ -42,6 +42,7 @@ public final class Exporter implements AutoCloseable {
     private final Threads.Pool threads;
     private final Timer timer;
     private final Clock clock;
+    private final LogRateLimit warnings;
     private final DoubleSupplier random;
     private final LongAdder sent;
     private final LongAdder rejected;
@@ -57,9 +58,8 @@ public final class Exporter implements AutoCloseable {
     private boolean isClosed;
 
     // For the thread that drains.
-    private long pauseMs = FIRST_PAUSE_MS;
+    private long pauseMs = BACKOFF.firstMs();
     private long retryAfterMs;
-    private long nextWarningAt;
     private boolean hasWarned;
     private int toSendAlone;
 
@@ -72,7 +72,7 @@ public final class Exporter implements AutoCloseable {
         this.timer = timer;
         this.clock = clock;
         this.random = random;
-        nextWarningAt = clock.nanoTime();
+        warnings = LogRateLimit.every(WARNING_INTERVAL_MS, clock::nanoTime);
         sent = telemetry.counter(METRIC + "sent_total", "Pushes of clients that the endpoint has taken.");
         rejected = telemetry.counter(
                 METRIC + "rejected_data_points_total",
@@ -118,11 +118,11 @@ public final class Exporter implements AutoCloseable {
                 putBack(batch);
                 // Up to half as long again, so that the brokers of a cluster do not all come back at once.
                 long delayMs = (long) (Math.max(pauseMs, retryAfterMs) * (1 + random.getAsDouble() / 2));
-                pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
+                pauseMs = BACKOFF.after(pauseMs);
                 later(delayMs, this::drain);
                 return;
             }
-            pauseMs = FIRST_PAUSE_MS;
+            pauseMs = BACKOFF.firstMs();
         }
     }
 
@@ -216,9 +216,7 @@ public final class Exporter implements AutoCloseable {
     }
 
     private void warn(String what) {
-        long now = clock.nanoTime();
-        if (now - nextWarningAt >= 0 && !isClosed()) {
-            nextWarningAt = now + WARNING_NANOS;
+        if (!isClosed() && warnings.tryTake()) {
             hasWarned = true;
             LOG.warn("The endpoint for client telemetry at {} {}.", endpoint, Escapes.name(what));
         }

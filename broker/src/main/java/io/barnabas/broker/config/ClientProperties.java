@@ -17,14 +17,13 @@ import java.util.stream.Stream;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
+import io.barnabas.broker.text.TextReader;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
 
 /** Reads the files with which Kafka's Java clients connect and log in. Commands and brokers read them alike. */
 public final class ClientProperties {
     private static final int MAX_FILE_BYTES = 1 << 20;
-    private static final String UTF_8_MARK = "\u00EF\u00BB\u00BF";
     /** In UTF-8, its byte is also the last one of some letters. */
     private static final Pattern NO_BREAK_SPACE = Pattern.compile("(^|[\\p{ASCII}\\xC2])\\xA0");
 
@@ -63,16 +62,13 @@ public final class ClientProperties {
             if (bytes.length > MAX_FILE_BYTES) {
                 throw new IOException("it has more than " + MAX_FILE_BYTES + " bytes.");
             }
-            var text = new String(bytes, ISO_8859_1);
-            if (text.startsWith("\u00FF\u00FE") || text.startsWith("\u00FE\u00FF")) {
-                return new String(bytes, UTF_16);
-            }
+            var text = TextReader.decode(bytes, ISO_8859_1);
             // Clients can write any lines into a log segment, and a dynamic config could name that as a client file.
             // Its variables would then read the broker's secrets. Every segment begins with a zero byte.
             if (text.indexOf('\0') >= 0) {
                 throw new IOException("it has zero bytes, so it is no text, or is UTF-16 without a byte order mark.");
             }
-            return text.startsWith(UTF_8_MARK) ? text.substring(UTF_8_MARK.length()) : text;
+            return text;
         }
     }
 

@@ -11,15 +11,13 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.text.TextReader;
 import io.barnabas.storage.file.FileFailure;
 
 /** Reads a server.properties as Kafka does, without checking its keys and values. */
 public final class ConfigFile {
-    /** The byte order mark of UTF-8, read as ISO 8859-1. */
-    private static final String MARK = "\u00ef\u00bb\u00bf";
 
-    private static final Pattern DIRECTORY_KEY =
-            Pattern.compile(MARK + "\\h*(log\\.dirs?|metadata\\.log\\.dir)[\\s=:]");
+    private static final Pattern DIRECTORY_KEY = Pattern.compile("\\h*(log\\.dirs?|metadata\\.log\\.dir)[\\s=:]");
 
     private ConfigFile() {}
 
@@ -47,12 +45,13 @@ public final class ConfigFile {
 
     /** Kafka and earlier releases ignore the key behind the mark, so their data is not where such a key says. */
     private static String withoutMark(String text, Path file) {
-        var key = DIRECTORY_KEY.matcher(text);
-        if (key.lookingAt()) {
+        var rest = TextReader.withoutMark(text, StandardCharsets.ISO_8859_1);
+        var key = DIRECTORY_KEY.matcher(rest);
+        if (rest.length() < text.length() && key.lookingAt()) {
             throw new ConfigException(
                     "The configuration file " + file + " has a byte order mark in front of " + key.group(1)
                             + ", so brokers have ignored this line until now. Check where your data is, and remove the mark or the line.");
         }
-        return text.startsWith(MARK) ? text.substring(MARK.length()) : text;
+        return rest;
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.text.TextReader;
 import io.barnabas.storage.file.FileFailure;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -130,7 +132,7 @@ public final class ConfigProviders {
 
     private static String property(Path file, String name) throws IOException {
         var properties = new Properties();
-        properties.load(new StringReader(read(file).replaceFirst("^\uFEFF", "")));
+        properties.load(new StringReader(TextReader.withoutMark(read(file), StandardCharsets.UTF_8)));
         var value = properties.getProperty(name);
         if (value == null) {
             throw new IOException(file + " has no key " + name);

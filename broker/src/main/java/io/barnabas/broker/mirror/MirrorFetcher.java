@@ -12,6 +12,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /**
  * Fetches from one broker of the source over one connection, as a consumer with {@code read_uncommitted} does. The next
@@ -20,7 +21,7 @@ import io.barnabas.protocol.message.MetadataResponse;
 final class MirrorFetcher {
     private static final int MAX_WAIT_MS = 500;
     private static final int FIRST_PAUSE_MS = 20;
-    private static final int MAX_PAUSE_MS = 1_000;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(FIRST_PAUSE_MS, 1_000);
     /** A large response needs time on a slow link. */
     private static final long ANSWER_MS = 30_000;
 
@@ -117,7 +118,7 @@ final class MirrorFetcher {
         long pauseMs = Math.max(pausedUntilMs - nowMs, rate.pauseMs(ticket, nowMs));
         if (pauseMs > 0) {
             // In steps, because the operator may raise the rate.
-            mailbox.postAfter(Math.min(pauseMs, MAX_PAUSE_MS), this::sendNext);
+            mailbox.postAfter(Math.min(pauseMs, BACKOFF.longestMs()), this::sendNext);
             return;
         }
         var request = new FetchRequest().minBytes(1).maxBytes(owner.maxResponseBytes());
@@ -247,7 +248,7 @@ final class MirrorFetcher {
         session.end();
         // A session that the source has evicted fails once, and is no news for the operator.
         problem = failures > 0 ? reason : null;
-        long pauseMs = Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS << Math.min(failures++, 10));
+        long pauseMs = BACKOFF.pauseMs(failures++);
         pausedUntilMs = Math.max(pausedUntilMs, mailbox.steadyMs() + pauseMs);
         source.refreshSoon();
     }

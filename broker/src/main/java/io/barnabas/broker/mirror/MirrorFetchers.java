@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /**
  * Gives each partition to a {@link MirrorFetcher} for its leader at the source, and takes it away while there is trouble.
@@ -20,8 +21,7 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
 
     private static final int MAX_RESPONSE_BYTES = 8 << 20;
     private static final int MIN_RESPONSE_BYTES = 16 << 10;
-    private static final int FIRST_PAUSE_MS = 20;
-    private static final int MAX_PAUSE_MS = 1_000;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(20, 1_000);
 
     private final SourceCluster source;
     private final SourceOffsets offsets;
@@ -182,7 +182,7 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
         withdraw(copy);
         copy.waiting = reason;
         source.refreshSoon();
-        mailbox.postAfter(Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS << Math.min(copy.errors++, 10)), () -> free(copy));
+        mailbox.postAfter(BACKOFF.pauseMs(copy.errors++), () -> free(copy));
     }
 
     private void free(MirrorCopy copy) {

@@ -28,6 +28,7 @@ import io.barnabas.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +41,7 @@ final class SourceCluster {
     static final long ANSWER_MS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
-    private static final long FIRST_PAUSE_MS = 50;
-    private static final long MAX_PAUSE_MS = 1_000;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 1_000);
     private static final long QUIET_PAUSE_MS = 5_000;
     /** The first version that lets the source compare our last epoch with its log. */
     private static final short OLDEST_FETCH = 12;
@@ -62,7 +62,7 @@ final class SourceCluster {
 
     private boolean refreshing;
     private boolean wanted;
-    private long pauseMs = FIRST_PAUSE_MS;
+    private long pauseMs = BACKOFF.firstMs();
     private long refreshedMs;
     private int failures;
     private int brokerTurn;
@@ -148,8 +148,8 @@ final class SourceCluster {
         if (refreshing || mailbox.isClosed()) {
             return;
         }
-        if (mailbox.steadyMs() - refreshedMs > 2 * MAX_PAUSE_MS) {
-            pauseMs = FIRST_PAUSE_MS;
+        if (mailbox.steadyMs() - refreshedMs > 2 * BACKOFF.longestMs()) {
+            pauseMs = BACKOFF.firstMs();
         }
         wanted = false;
         refreshing = true;
@@ -213,7 +213,7 @@ final class SourceCluster {
                 refreshSoon();
             }
         });
-        pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
+        pauseMs = BACKOFF.after(pauseMs);
     }
 
     /** Tries all brokers, also those that lead nothing of ours now: any of them may do so later. */

@@ -5,7 +5,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.network.peer.PeerSettings;
 import io.barnabas.broker.pool.PoolSizes;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Greeter;
@@ -22,7 +21,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  * the oldest connection of the user that has most, if that has more than it would. Used on the connection's thread.
  */
 final class Admission extends ChannelInboundHandlerAdapter {
-    /** The client ids of {@link PeerSettings}. They tell nodes from careless clients, and are no proof. */
+    /** The client ids with which nodes connect. They tell nodes from careless clients, and are no proof. */
     private static final Pattern NODE = Pattern.compile("(broker|controller|controller-client)-\\d+");
 
     private static final long FIRST_REQUEST_MS = 5_000;

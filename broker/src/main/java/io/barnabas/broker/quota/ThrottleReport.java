@@ -8,6 +8,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.protocol.pacing.LogRateLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,12 +25,10 @@ final class ThrottleReport {
     private final Map<QuotaType, LongAdder> requests = new EnumMap<>(QuotaType.class);
     private final Map<QuotaType, LongAdder> milliseconds = new EnumMap<>(QuotaType.class);
     private final LongAdder workedMicros;
-    private final LongSupplier nowMs;
-    private long warnedMs;
+    private final LogRateLimit warnings;
 
     ThrottleReport(Telemetry telemetry, IntSupplier pausedConnections, LongSupplier nowMs) {
-        this.nowMs = nowMs;
-        warnedMs = nowMs.getAsLong() - BETWEEN_WARNINGS_MS;
+        warnings = LogRateLimit.every(BETWEEN_WARNINGS_MS, () -> nowMs.getAsLong() * 1_000_000);
         for (var type : QuotaType.values()) {
             requests.put(
                     type,
@@ -62,7 +61,7 @@ final class ThrottleReport {
     void throttled(Pause pause) {
         requests.get(pause.type()).increment();
         milliseconds.get(pause.type()).add(pause.ms());
-        if (pause.ms() > LONG_PAUSE_MS && Double.isFinite(pause.limit()) && isWarningDue()) {
+        if (pause.ms() > LONG_PAUSE_MS && Double.isFinite(pause.limit()) && warnings.tryTake()) {
             LOG.warn(
                     "{} must pause for {} s because of {}. If this quota is a mistake, change it and restart the client: a"
                             + " Java client keeps the pause even when the quota is lifted",
@@ -74,7 +73,7 @@ final class ThrottleReport {
 
     /** Reports a response to a consumer that is over the quota even after any pause. */
     void neverFits(Pause pause, int bytes) {
-        if (isWarningDue()) {
+        if (warnings.tryTake()) {
             LOG.warn(
                     "{} gets no records: the next response has {} bytes, which is more than {} allows in all quota"
                             + " windows together. Raise the quota. A Java client keeps its pause of {} s unless it is"
@@ -84,15 +83,6 @@ final class ThrottleReport {
                     quota(pause),
                     pause.ms() / 1_000);
         }
-    }
-
-    private synchronized boolean isWarningDue() {
-        long now = nowMs.getAsLong();
-        if (now - warnedMs < BETWEEN_WARNINGS_MS) {
-            return false;
-        }
-        warnedMs = now;
-        return true;
     }
 
     private static String client(Pause pause) {

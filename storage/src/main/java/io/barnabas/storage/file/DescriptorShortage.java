@@ -1,9 +1,8 @@
 package io.barnabas.storage.file;
 
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
+import io.barnabas.protocol.pacing.LogRateLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,8 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DescriptorShortage {
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorShortage.class);
-    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final AtomicLong SAID_NANOS = new AtomicLong(System.nanoTime() - REPEAT_NANOS);
+    private static final LogRateLimit WARNINGS = LogRateLimit.every(60_000, System::nanoTime);
 
     private DescriptorShortage() {}
 
@@ -33,9 +31,7 @@ public final class DescriptorShortage {
 
     /** Logs a warning, at most once a minute. */
     static void warn(IOException failure) {
-        long now = System.nanoTime();
-        long said = SAID_NANOS.get();
-        if (now - said >= REPEAT_NANOS && SAID_NANOS.compareAndSet(said, now)) {
+        if (WARNINGS.tryTake()) {
             LOG.warn(
                     "No file descriptor is left ({}); requests that need one fail with KAFKA_STORAGE_ERROR, which clients retry. Raise the"
                             + " limit of open files: `ulimit -n`, or LimitNOFILE of a systemd unit",

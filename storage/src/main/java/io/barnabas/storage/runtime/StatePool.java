@@ -2,11 +2,11 @@ package io.barnabas.storage.runtime;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
+import io.barnabas.protocol.pacing.LogRateLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StatePool {
     private static final Logger LOG = LoggerFactory.getLogger(StatePool.class);
-    private static final long BETWEEN_LINES_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long BETWEEN_LINES_MS = 60_000;
     private static final double FOR_NEW = 0.8;
     private static final double FOR_EXISTING = 0.9;
     private static final double FOR_ALL_BUT_THE_LARGEST = 0.95;
@@ -36,11 +36,10 @@ public final class StatePool {
     private final Kind kind;
     private final LongSupplier sizeBytes;
     private final DoubleSupplier usablePart;
-    private final LongSupplier nanoTime;
     private final AtomicLong usedBytes = new AtomicLong();
     private final Map<Integer, Long> bytesByOwner = new ConcurrentHashMap<>();
     private final AtomicLong refusals = new AtomicLong();
-    private final AtomicLong nextLineNanos;
+    private final LogRateLimit warnings;
 
     /**
      * What a pool holds.
@@ -56,8 +55,7 @@ public final class StatePool {
         this.kind = kind;
         this.sizeBytes = sizeBytes;
         this.usablePart = usablePart;
-        this.nanoTime = nanoTime;
-        this.nextLineNanos = new AtomicLong(nanoTime.getAsLong());
+        this.warnings = LogRateLimit.every(BETWEEN_LINES_MS, nanoTime);
     }
 
     /**
@@ -89,9 +87,7 @@ public final class StatePool {
      */
     public String refuse(int owner, String name) {
         refusals.incrementAndGet();
-        long now = nanoTime.getAsLong();
-        long next = nextLineNanos.get();
-        if (now - next >= 0 && nextLineNanos.compareAndSet(next, now + BETWEEN_LINES_NANOS)) {
+        if (warnings.tryTake()) {
             LOG.warn(
                     "Refusing further {} of {}, which holds {} bytes. All together hold {} of {} bytes, of which the"
                             + " last fifth is a reserve. {} This is logged once a minute",

@@ -7,7 +7,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.InternalTopic;
@@ -20,6 +19,7 @@ import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopicConfig;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.CreateTopicsResponse.CreatableTopicResult;
+import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class AutoTopics {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTopics.class);
     private static final int TIMEOUT_MS = 30_000;
-    private static final long SAID_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int MAX_REFUSALS = 1_000;
+    private static final long SAID_AGAIN_MS = 60_000;
     /** The controller uses its default for a value of −1. */
     /** Further topics are created when the client asks again. The controller's queue must keep room for heartbeats. */
     private static final int MAX_IN_PROGRESS_OF_USER = 1_000;
@@ -44,16 +43,15 @@ public final class AutoTopics {
 
     private final Forwarding forwarding;
     private final BrokerConfig config;
-    private final Clock clock;
     private final Map<String, CompletableFuture<Void>> inProgress = new ConcurrentHashMap<>();
-    private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
+    private final LogRateLimit warnings;
 
     private final Map<String, Integer> inProgressOfUser = new ConcurrentHashMap<>();
 
     public AutoTopics(Forwarding forwarding, BrokerConfig config, Clock clock) {
         this.forwarding = forwarding;
         this.config = config;
-        this.clock = clock;
+        this.warnings = LogRateLimit.every(SAID_AGAIN_MS, clock::nanoTime);
     }
 
     /** Whether {@link #createForClient} creates topics. */
@@ -160,16 +158,9 @@ public final class AutoTopics {
 
     /** Clients repeat their requests about every second, so the same reason is logged only once a minute. */
     private void refused(String topic, String why) {
-        long now = clock.nanoTime();
-        var last = refusals.get(topic);
-        if (last != null && last.why.equals(why) && now - last.saidNanos < SAID_AGAIN_NANOS) {
-            return;
+        if (warnings.tryTake(topic + " " + why)) {
+            LOG.warn("Topic {} was not created: {}", topic, why);
         }
-        if (refusals.size() >= MAX_REFUSALS) {
-            refusals.clear();
-        }
-        refusals.put(topic, new Refusal(why, now));
-        LOG.warn("Topic {} was not created: {}", topic, why);
     }
 
     /**
@@ -211,6 +202,4 @@ public final class AutoTopics {
                             + consequence + ". For a cluster of this size set " + key + "=" + brokers + ".");
         }
     }
-
-    private record Refusal(String why, long saidNanos) {}
 }

@@ -12,6 +12,7 @@ import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.Deadlines.Deadline;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /**
  * Completes transactions that have been committed or aborted, but whose partitions do not all have a transaction marker
@@ -24,8 +25,7 @@ final class Endings {
     /** The longest wait of a request. In Apache Kafka, a Produce request waits as long. */
     private static final long MAX_WAIT_MS = 100;
 
-    private static final long FIRST_RETRY_MS = 50;
-    private static final long LAST_RETRY_MS = 1_000;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 1_000);
 
     private final Deadlines<Consumer<DecisionBuilder>> deadlines;
     private final BiConsumer<TransactionalId, DecisionBuilder> completed;
@@ -44,7 +44,7 @@ final class Endings {
         private final Deadline<Consumer<DecisionBuilder>> retry;
         private MarkersDue due;
         private int attempts;
-        private long retryMs = FIRST_RETRY_MS;
+        private long retryMs = BACKOFF.firstMs();
 
         private Ending(TransactionalId id) {
             this.id = id;
@@ -114,7 +114,7 @@ final class Endings {
             List.copyOf(ending.waiting).forEach(waiting -> waiting.ended.accept(builder));
         } else {
             deadlines.schedule(ending.retry, builder.steadyMsIn(ending.retryMs));
-            ending.retryMs = Math.min(2 * ending.retryMs, LAST_RETRY_MS);
+            ending.retryMs = BACKOFF.after(ending.retryMs);
         }
     }
 }

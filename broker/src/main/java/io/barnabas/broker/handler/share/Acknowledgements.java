@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.partition.Acknowledgement;
-import io.barnabas.broker.share.session.PartitionId;
 import io.barnabas.broker.share.session.ShareSession;
 import io.barnabas.broker.share.state.ShareStates.Outcome;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.TopicPartition;
 
 /** The acknowledgements in one ShareFetch or ShareAcknowledge request, and their results. */
@@ -99,7 +99,8 @@ final class Acknowledgements {
                 one.outcome = new Outcome(error, null);
             } else if (!one.runs.isEmpty()) {
                 anyIsValid = true;
-                var share = requests.shares().find(new ShareKey(session.groupId(), one.id.topicId(), one.id.index()));
+                var share =
+                        requests.shares().find(new ShareKey(session.groupId(), one.id.topicId(), one.id.partition()));
                 if (share == null) {
                     var unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
                     one.outcome = new Outcome(unknown, unknown.message());
@@ -134,6 +135,6 @@ final class Acknowledgements {
         }
         return one.isMalformed
                 ? ErrorCode.INVALID_REQUEST
-                : requests.check(context, new TopicPartition(topic, one.id.index()));
+                : requests.check(context, new TopicPartition(topic, one.id.partition()));
     }
 }

@@ -11,9 +11,9 @@ import io.barnabas.broker.request.Declaration;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.share.session.PartitionId;
 import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ApiKey;
@@ -93,7 +93,7 @@ public final class ShareAcknowledgeHandler implements Handler<ShareAcknowledgeRe
                 continue;
             }
             var data = new PartitionData()
-                    .partitionIndex(one.id().index())
+                    .partitionIndex(one.id().partition())
                     .errorCode(one.outcome().error().code())
                     .errorMessage(one.outcome().message());
             if (one.outcome().error() == ErrorCode.NOT_LEADER_OR_FOLLOWER) {
@@ -113,7 +113,7 @@ public final class ShareAcknowledgeHandler implements Handler<ShareAcknowledgeRe
         if (topic == null) {
             return;
         }
-        var leader = requests.cluster().leaderOf(new TopicPartition(topic, id.index()));
+        var leader = requests.cluster().leaderOf(new TopicPartition(topic, id.partition()));
         data.currentLeader().leaderId(leader.leaderId()).leaderEpoch(leader.epoch());
         requests.cluster()
                 .node(leader.leaderId(), context.listenerName())

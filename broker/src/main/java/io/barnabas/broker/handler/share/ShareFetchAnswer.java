@@ -6,9 +6,9 @@ import java.util.Map;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.share.session.PartitionId;
 import io.barnabas.broker.share.session.ShareSession;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ShareFetchResponse;
 import io.barnabas.protocol.message.ShareFetchResponse.AcquiredRecords;
@@ -91,7 +91,7 @@ final class ShareFetchAnswer {
 
     private PartitionData dataOf(PartitionId id) {
         return partitions.computeIfAbsent(id, unused -> {
-            var data = new PartitionData().partitionIndex(id.index()).records(RecordBytes.EMPTY);
+            var data = new PartitionData().partitionIndex(id.partition()).records(RecordBytes.EMPTY);
             topics.computeIfAbsent(id.topicId(), this::addTopic).partitions().add(data);
             return data;
         });

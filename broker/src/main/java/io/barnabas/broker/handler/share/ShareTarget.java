@@ -31,7 +31,7 @@ final class ShareTarget {
     void resolve(ShareRequests requests, RequestContext context, ShareSession session) {
         share = null;
         var topic = requests.cluster().topicName(entry.id().topicId());
-        name = topic == null ? null : new TopicPartition(topic, entry.id().index());
+        name = topic == null ? null : new TopicPartition(topic, entry.id().partition());
         var error = name == null ? ErrorCode.UNKNOWN_TOPIC_ID : requests.check(context, name);
         if (error == ErrorCode.NONE) {
             partition = requests.partitions().find(name);

@@ -33,6 +33,7 @@ import io.barnabas.broker.network.IoThreads;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.netty.channel.Channel;
@@ -54,8 +55,7 @@ final class PeerConnection {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final int MAX_WAITING = 10_000;
     private static final int MAX_REPORTED = 5;
-    private static final long FIRST_BACKOFF_MS = 50;
-    private static final long MAX_BACKOFF_MS = 1_000;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 1_000);
     /** After so many connections that the node closed at their first request, the next one asks for the reason. */
     private static final int SUSPICIOUS_CLOSES = 3;
 
@@ -285,7 +285,7 @@ final class PeerConnection {
     }
 
     private void backOff() {
-        long backoffMs = Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS << Math.min(failedAttempts, 10));
+        long backoffMs = BACKOFF.pauseMs(failedAttempts);
         failedAttempts++;
         // The delay varies, so that nodes that lost the same peer do not all reconnect at the same moment. The clock is
         // random enough for this.
@@ -551,7 +551,7 @@ final class PeerConnection {
             unansweredLinks = wasAnswered || whyBroken != null ? 0 : unansweredLinks + 1;
             backOff();
             if (wasRefused) {
-                nextAttemptNanos = nowNanos() + TimeUnit.MILLISECONDS.toNanos(MAX_BACKOFF_MS);
+                nextAttemptNanos = nowNanos() + TimeUnit.MILLISECONDS.toNanos(BACKOFF.longestMs());
             }
             failAll(sent, why, true);
             resume();

@@ -1,14 +1,13 @@
 package io.barnabas.broker.network.peer;
 
-import java.util.HashMap;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.client.security.RefusalException.Kind;
+import io.barnabas.protocol.pacing.LogRateLimit;
+import io.barnabas.protocol.pacing.LogRateLimit.Rate;
 import io.netty.util.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,13 +18,13 @@ import org.slf4j.LoggerFactory;
  */
 final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
-    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
-    private static final int MAX_REMEMBERED = 100;
+    private static final Rate OF_ONE_NODE = new Rate(1, 600_000);
+    private static final Rate OF_ALL = new Rate(100, 6_000);
 
     private final String listener;
     private final String mechanismKey;
     private final Supplier<String> principal;
-    private final Map<Subject, Long> loggedNanos = new HashMap<>();
+    private final LogRateLimit lines = new LogRateLimit(OF_ONE_NODE, OF_ALL, Ticker.systemTicker()::nanoTime);
 
     /** @param kind null for a missing right */
     private record Subject(HostPort address, Kind kind) {}
@@ -37,7 +36,7 @@ final class Refusals {
     }
 
     void ofConnection(HostPort address, RefusalException refusal) {
-        if (isNew(new Subject(address, refusal.kind()))) {
+        if (lines.tryTake(new Subject(address, refusal.kind()))) {
             LOG.error(
                     "This node ({}) cannot connect to {} with its settings for the listener {}: {}. {}",
                     principal.get(),
@@ -49,7 +48,7 @@ final class Refusals {
     }
 
     void ofRequest(HostPort address) {
-        if (isNew(new Subject(address, null))) {
+        if (lines.tryTake(new Subject(address, null))) {
             var name = principal.get();
             LOG.error(
                     "The node at {} refuses the requests of this node on the listener {}, because {} lacks"
@@ -76,11 +75,5 @@ final class Refusals {
                 "Check the credentials in listener.name." + listener.toLowerCase(Locale.ROOT)
                         + ".MECHANISM.sasl.jaas.config or in the JAAS file, and that the other node knows this user.";
         };
-    }
-
-    private synchronized boolean isNew(Subject subject) {
-        long nowNanos = Ticker.systemTicker().nanoTime();
-        loggedNanos.values().removeIf(thenNanos -> nowNanos - thenNanos > REPEAT_NANOS);
-        return loggedNanos.size() < MAX_REMEMBERED && loggedNanos.putIfAbsent(subject, nowNanos) == null;
     }
 }

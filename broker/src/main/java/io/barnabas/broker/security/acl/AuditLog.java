@@ -12,6 +12,8 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.text.Escapes;
+import io.barnabas.protocol.pacing.LogRateLimit;
+import io.barnabas.protocol.pacing.LogRateLimit.Rate;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,19 +24,21 @@ import org.slf4j.LoggerFactory;
  */
 final class AuditLog {
     static final String NAME = "kafka.authorizer.logger";
+    static final Rate OF_ONE_PRINCIPAL = new Rate(100, 1_000);
+    static final Rate OF_ALL = new Rate(1_000, 500);
 
     private static final Logger LOG = LoggerFactory.getLogger(NAME);
     /** Longer than any topic name. */
     private static final int MAX_NAME_LENGTH = 255;
 
     private final LongAdder refusals;
-    private final LineBudget budget;
+    private final LogRateLimit budget;
 
     AuditLog(Telemetry telemetry, Clock clock) {
         refusals = telemetry.counter(
                 "barnabas_authorization_refusals_total",
                 "How often a client lacked a permission that its request needed");
-        budget = new LineBudget(clock::nanoTime);
+        budget = new LogRateLimit(OF_ONE_PRINCIPAL, OF_ALL, clock::nanoTime);
         Logging.copyToFile(NAME, "kafka-authorizer.log");
     }
 
@@ -79,7 +83,7 @@ final class AuditLog {
         if (leftOut > 0) {
             LOG.info("{} refusals of {} were too many to be logged", leftOut, printable(principal));
         }
-        return leftOut != LineBudget.USED_UP;
+        return leftOut != LogRateLimit.USED_UP;
     }
 
     private static String line(

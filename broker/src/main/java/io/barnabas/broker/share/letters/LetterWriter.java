@@ -15,6 +15,7 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +41,12 @@ public final class LetterWriter implements DeadLetters {
     private final Executor readers;
     private final Timer timer;
     private final Clock clock;
+    private final LogRateLimit warnings;
     private final LetterCounts counts = new LetterCounts();
     /** Guarded by this object, like {@link #batches}. */
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
 
     private int batches;
-    private volatile long quietUntilMs = Long.MIN_VALUE;
 
     /**
      * Creates a writer, which has no threads or timers of its own.
@@ -66,6 +67,7 @@ public final class LetterWriter implements DeadLetters {
         this.readers = readers;
         this.timer = timer;
         this.clock = clock;
+        warnings = LogRateLimit.every(SAID_AGAIN_MS, clock::nanoTime);
     }
 
     @Override
@@ -212,9 +214,7 @@ public final class LetterWriter implements DeadLetters {
 
         private void giveUp(String why) {
             counts.lost(key.groupId(), letters.countFrom(nextOffset));
-            long nowMs = steadyMs();
-            if (nowMs >= quietUntilMs) {
-                quietUntilMs = nowMs + SAID_AGAIN_MS;
+            if (warnings.tryTake()) {
                 LOG.warn(
                         "Share group {} archives {} of {} without a dead letter: {}",
                         key.groupId(),

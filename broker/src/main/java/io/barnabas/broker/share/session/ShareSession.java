@@ -10,6 +10,7 @@ import java.util.Map;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.share.partition.SharePartition;
 import io.barnabas.broker.share.partition.SharePartitions;
+import io.barnabas.protocol.PartitionId;
 
 /** The partitions of one member on this broker, and the epoch of its next request. Any thread. */
 public final class ShareSession {

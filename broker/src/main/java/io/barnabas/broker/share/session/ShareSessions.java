@@ -8,6 +8,7 @@ import java.util.Map;
 import io.barnabas.broker.pool.EvictingPool;
 import io.barnabas.broker.pool.PoolSizes;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 
 /**
  * The share sessions of this broker, by group and member. When their number or their memory is at the limit, the

@@ -17,6 +17,7 @@ import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +43,8 @@ public final class ClusterShareStates implements ShareStates {
     private final Peers peers;
     private final Timer timer;
     private final Clock clock;
+    private final LogRateLimit warnings;
     private final Map<Integer, RemoteCoordinator> remotes = new ConcurrentHashMap<>();
-    private volatile long quietUntilMs = Long.MIN_VALUE;
 
     public ClusterShareStates(
             ShareCoordinator local, Cluster cluster, AutoTopics autoTopics, Peers peers, Timer timer, Clock clock) {
@@ -53,6 +54,7 @@ public final class ClusterShareStates implements ShareStates {
         this.peers = peers;
         this.timer = timer;
         this.clock = clock;
+        warnings = LogRateLimit.every(SAID_AGAIN_MS, clock::nanoTime);
     }
 
     @Override
@@ -167,8 +169,7 @@ public final class ClusterShareStates implements ShareStates {
                 timer.schedule(Math.max(SHORTEST_PAUSE_MS, Math.min(LONGEST_PAUSE_MS, waitedMs / 4)), this::next);
                 return;
             }
-            if (nowMs >= quietUntilMs) {
-                quietUntilMs = nowMs + SAID_AGAIN_MS;
+            if (warnings.tryTake()) {
                 LOG.warn(
                         "Share groups fail, because partition {} of {} has not answered for {} ms: {}",
                         local.partitionOf(call.key()),

@@ -36,6 +36,7 @@ import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.metadata.RemoveAccessControlEntryRecord;
+import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.storage.runtime.Clock;
 import org.junit.jupiter.api.Test;
@@ -195,7 +196,7 @@ class AclsTest {
         try (var log = CapturedLog.of(AuditLog.NAME)) {
             IntStream.range(0, 5_000).forEach(i -> assertFalse(mayRead("mallory", name)));
             assertFalse(mayRead("alice", "t"));
-            assertTrue(log.lines().size() < LineBudget.LINES_OF_ALL);
+            assertTrue(log.lines().size() < AuditLog.OF_ALL.lines());
             assertTrue(log.lines().stream().allMatch(line -> line.length() < 1_000));
             assertEquals(1, log.lines("User:alice").size());
         }
@@ -205,15 +206,15 @@ class AclsTest {
     @Test
     void theBudgetGrowsBackAndTellsWhatWasLeftOut() {
         var nanos = new AtomicLong(-5);
-        var budget = new LineBudget(nanos::get);
+        var budget = new LogRateLimit(AuditLog.OF_ONE_PRINCIPAL, AuditLog.OF_ALL, nanos::get);
         assertEquals(
-                LineBudget.LINES_OF_ONE,
+                AuditLog.OF_ONE_PRINCIPAL.lines(),
                 IntStream.range(0, 150).filter(i -> budget.take("a") == 0).count());
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-        assertEquals(List.of(50L, LineBudget.USED_UP), List.of(budget.take("a"), budget.take("a")));
+        assertEquals(List.of(50L, LogRateLimit.USED_UP), List.of(budget.take("a"), budget.take("a")));
         nanos.addAndGet(TimeUnit.DAYS.toNanos(1));
         assertEquals(
-                LineBudget.LINES_OF_ALL,
+                AuditLog.OF_ALL.lines(),
                 IntStream.range(0, 5_000).filter(i -> budget.take("u" + i) == 0).count());
     }
 

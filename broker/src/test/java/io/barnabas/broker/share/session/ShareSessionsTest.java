@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 import org.junit.jupiter.api.Test;
 

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 
+import io.barnabas.broker.text.TextReader;
+
 /**
  * Finds the JAAS settings of a SASL mechanism where Kafka looks for them: in {@code sasl.jaas.config}, and else in the
  * JVM's file. The name of a login module only says for which mechanism the options are. No class is loaded from it.
@@ -78,7 +80,7 @@ public final class Jaas {
             var entries = configuration.getAppConfigurationEntry(section);
             if (entries == null) {
                 // The JDK takes a byte order mark for a letter of the first name.
-                entries = configuration.getAppConfigurationEntry("\uFEFF" + section);
+                entries = configuration.getAppConfigurationEntry(TextReader.BYTE_ORDER_MARK + section);
             }
             if (entries != null) {
                 var place = "The section " + section + " of " + file;

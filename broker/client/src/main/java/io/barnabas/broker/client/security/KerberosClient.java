@@ -27,7 +27,7 @@ public final class KerberosClient implements ClientMechanism {
         Kerberos.checkLoginClasses(own);
         KafkaClasses.named(own, "sasl.client.callback.handler.class", "kerberos.KerberosClientCallbackHandler");
         var service = Kerberos.serviceName(own, jaas);
-        var backoff = Renewal.Backoff.of(own, "sasl.login");
+        var backoff = Renewal.backoff(own, "sasl.login");
         return new KerberosClient(
                 service, new Renewal<>("the Kerberos ticket", new KerberosTickets(own, jaas), backoff));
     }

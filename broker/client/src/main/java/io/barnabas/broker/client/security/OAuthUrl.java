@@ -16,6 +16,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
 import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TextReader;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -149,12 +150,7 @@ public final class OAuthUrl {
     }
 
     private static String text(InputStream in) throws IOException {
-        var bytes = in.readNBytes(MAX_BYTES + 1);
-        if (bytes.length > MAX_BYTES) {
-            throw new IOException("it has more than " + MAX_BYTES + " bytes");
-        }
-        // Editors on Windows begin a file with a byte order mark.
-        return new String(bytes, UTF_8).replaceFirst("^\\uFEFF", "");
+        return TextReader.read(in, MAX_BYTES, UTF_8);
     }
 
     /** Without the user and the query, which can hold secrets. */

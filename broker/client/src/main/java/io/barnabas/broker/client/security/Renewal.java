@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.protocol.pacing.ExponentialBackoff;
+
 /**
  * Holds something from an identity provider: a token, a ticket or signing keys. A thread renews it before it expires,
  * and keeps trying while the provider is away, so that logins neither wait for the provider nor fail with it. The
@@ -17,7 +19,7 @@ public final class Renewal<T> implements AutoCloseable {
 
     private final String subject;
     private final Source<T> source;
-    private final Backoff backoff;
+    private final ExponentialBackoff backoff;
     private final Object fetching = new Object();
     private final Object schedule = new Object();
     private volatile Lease<T> lease;
@@ -49,22 +51,15 @@ public final class Renewal<T> implements AutoCloseable {
         Lease<T> fetch() throws IOException;
     }
 
-    /** The pause after a failure doubles from the first to the longest. */
-    public record Backoff(long firstMs, long longestMs) {
-        /** Reads the keys {@code PREFIX.retry.backoff.ms} and {@code PREFIX.retry.backoff.max.ms}. */
-        public static Backoff of(SecuritySettings settings, String prefix) {
-            return new Backoff(
-                    settings.number(prefix + ".retry.backoff.ms", 100),
-                    settings.number(prefix + ".retry.backoff.max.ms", 10_000));
-        }
-
-        long after(long pauseMs) {
-            return Math.max(LEAST_PAUSE_MS, Math.min(longestMs, Math.max(firstMs, 2 * pauseMs)));
-        }
+    /** Reads the keys {@code PREFIX.retry.backoff.ms} and {@code PREFIX.retry.backoff.max.ms}. */
+    public static ExponentialBackoff backoff(SecuritySettings settings, String prefix) {
+        return new ExponentialBackoff(
+                settings.number(prefix + ".retry.backoff.ms", 100),
+                settings.number(prefix + ".retry.backoff.max.ms", 10_000));
     }
 
     /** @param subject what is renewed, for the log and the thread's name */
-    public Renewal(String subject, Source<T> source, Backoff backoff) {
+    public Renewal(String subject, Source<T> source, ExponentialBackoff backoff) {
         this.subject = subject;
         this.source = source;
         this.backoff = backoff;
@@ -107,7 +102,7 @@ public final class Renewal<T> implements AutoCloseable {
             lease = source.fetch();
         } catch (IOException | RuntimeException e) {
             failure = e instanceof IOException known ? known : new IOException(e.getMessage(), e);
-            pauseMs = backoff.after(pauseMs);
+            pauseMs = Math.max(LEAST_PAUSE_MS, backoff.after(pauseMs));
             plan(pauseMs);
             throw failure;
         }

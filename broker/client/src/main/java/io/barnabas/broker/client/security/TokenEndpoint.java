@@ -51,7 +51,7 @@ final class TokenEndpoint implements TokenSource {
         window = RenewalWindow.of(settings, "sasl.login.refresh.window.factor", "sasl.login.refresh.window.jitter");
         minPeriodMs = 1000 * settings.number("sasl.login.refresh.min.period.seconds", 60);
         bufferMs = 1000 * settings.number("sasl.login.refresh.buffer.seconds", 300);
-        renewal = new Renewal<>("the OAuth token", this::fetch, Renewal.Backoff.of(settings, "sasl.login"));
+        renewal = new Renewal<>("the OAuth token", this::fetch, Renewal.backoff(settings, "sasl.login"));
     }
 
     private static SettingsException missing(String key, String option) {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.barnabas.broker.client.security.Renewal.Backoff;
 import io.barnabas.broker.client.security.Renewal.Lease;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 import org.junit.jupiter.api.Test;
 
 import static org.awaitility.Awaitility.await;
@@ -27,7 +27,7 @@ class RenewalTest {
             }
             return new Lease<>(call, renewInMs, expiresAtMs);
         };
-        return new Renewal<>("a number", source, new Backoff(pauseMs, pauseMs));
+        return new Renewal<>("a number", source, new ExponentialBackoff(pauseMs, pauseMs));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 
 /**
@@ -21,11 +22,9 @@ final class EqualShares {
     private final ToIntFunction<Uuid> partitionCounts;
     private final Set<Uuid> topics;
     private final Map<String, Map<Uuid, Set<Integer>>> assignment = new HashMap<>();
-    private final ArrayDeque<Slot> unowned = new ArrayDeque<>();
+    private final ArrayDeque<PartitionId> unowned = new ArrayDeque<>();
     /** How many partitions each member still needs, in the members' order. */
     private final Map<String, Integer> missing = new LinkedHashMap<>();
-
-    private record Slot(Uuid topic, int partition) {}
 
     EqualShares(GroupSpec group, ToIntFunction<Uuid> partitionCounts) {
         this.group = group;
@@ -72,7 +71,7 @@ final class EqualShares {
             for (int partition = ownedHere.nextClearBit(0);
                     partition < count;
                     partition = ownedHere.nextClearBit(partition + 1)) {
-                unowned.add(new Slot(topic, partition));
+                unowned.add(new PartitionId(topic, partition));
             }
             total += count;
         }
@@ -98,7 +97,7 @@ final class EqualShares {
                     kept.computeIfAbsent(topic, id -> new HashSet<>()).add(partition);
                     count++;
                 } else {
-                    unowned.add(new Slot(topic, partition));
+                    unowned.add(new PartitionId(topic, partition));
                 }
             }
         }
@@ -110,7 +109,7 @@ final class EqualShares {
         var partitions = assignment.get(memberId);
         for (int i = 0; i < missed && !unowned.isEmpty(); i++) {
             var slot = unowned.remove();
-            partitions.computeIfAbsent(slot.topic(), id -> new HashSet<>()).add(slot.partition());
+            partitions.computeIfAbsent(slot.topicId(), id -> new HashSet<>()).add(slot.partition());
         }
     }
 }

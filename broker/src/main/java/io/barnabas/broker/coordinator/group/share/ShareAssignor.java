@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.broker.coordinator.group.assignor.MemberSpec;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 
 /**
@@ -21,8 +22,6 @@ import io.barnabas.protocol.Uuid;
  */
 final class ShareAssignor {
     static final String NAME = "simple";
-
-    private record Place(Uuid topic, int partition) {}
 
     private final Map<String, MemberSpec> members;
     private final Map<Uuid, Set<Integer>> assignable;
@@ -58,9 +57,11 @@ final class ShareAssignor {
     }
 
     private void spread(List<String> ids, Set<Uuid> topics) {
-        var places = new ArrayList<Place>();
+        var places = new ArrayList<PartitionId>();
         for (var topic : topics) {
-            assignable.getOrDefault(topic, Set.of()).forEach(partition -> places.add(new Place(topic, partition)));
+            assignable
+                    .getOrDefault(topic, Set.of())
+                    .forEach(partition -> places.add(new PartitionId(topic, partition)));
         }
         if (places.isEmpty()) {
             return;
@@ -75,14 +76,14 @@ final class ShareAssignor {
         private final List<String> ids;
         private final Set<Uuid> topics;
         /** For each partition that still lacks members, how many. */
-        private final Map<Place, Integer> open = new LinkedHashMap<>();
+        private final Map<PartitionId, Integer> open = new LinkedHashMap<>();
 
         private final Map<String, Integer> counts = new HashMap<>();
         private final int share;
         /** How many more members get one partition more than the share. */
         private int extras;
 
-        Pool(List<String> ids, Set<Uuid> topics, List<Place> places) {
+        Pool(List<String> ids, Set<Uuid> topics, List<PartitionId> places) {
             this.ids = ids;
             this.topics = topics;
             int sharing = (ids.size() + places.size() - 1) / places.size();
@@ -120,7 +121,7 @@ final class ShareAssignor {
         private void keep(String id, int most) {
             for (var topic : topics) {
                 for (int partition : members.get(id).owned().getOrDefault(topic, Set.of())) {
-                    var place = new Place(topic, partition);
+                    var place = new PartitionId(topic, partition);
                     if (counts.get(id) < most && open.containsKey(place) && !has(id, place)) {
                         give(id, place);
                     }
@@ -128,13 +129,13 @@ final class ShareAssignor {
             }
         }
 
-        private boolean has(String id, Place place) {
-            return result.get(id).getOrDefault(place.topic(), Set.of()).contains(place.partition());
+        private boolean has(String id, PartitionId place) {
+            return result.get(id).getOrDefault(place.topicId(), Set.of()).contains(place.partition());
         }
 
-        private void give(String id, Place place) {
+        private void give(String id, PartitionId place) {
             result.get(id)
-                    .computeIfAbsent(place.topic(), topic -> new TreeSet<>())
+                    .computeIfAbsent(place.topicId(), topic -> new TreeSet<>())
                     .add(place.partition());
             counts.merge(id, 1, Integer::sum);
             totals.merge(id, 1, Integer::sum);

@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /**
  * Lets one group do one {@link StateWork} at a time, because calls that overlap take effect in any order: a deletion
@@ -13,8 +14,7 @@ import io.barnabas.broker.coordinator.share.ShareKey;
  */
 final class StateQueue {
     private static final int MAX_WAITING = 100;
-    private static final long SHORTEST_PAUSE_MS = 100;
-    private static final long LONGEST_PAUSE_MS = 5_000;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(100, 5_000);
 
     private final ArrayDeque<Consumer<DecisionBuilder>> waiting = new ArrayDeque<>(0);
     private StateWork running;
@@ -58,7 +58,7 @@ final class StateQueue {
         var next = sequel;
         running = null;
         sequel = null;
-        pauseMs = failures.isEmpty() ? 0 : Math.min(LONGEST_PAUSE_MS, Math.max(SHORTEST_PAUSE_MS, 2 * pauseMs));
+        pauseMs = failures.isEmpty() ? 0 : BACKOFF.after(pauseMs);
         retryMs = builder.steadyMsIn(pauseMs);
         for (var failure : failures.values()) {
             // A group must not jump so far that its epoch could overflow.

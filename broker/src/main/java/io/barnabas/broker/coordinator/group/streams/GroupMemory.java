@@ -1,11 +1,11 @@
 package io.barnabas.broker.coordinator.group.streams;
 
 import io.barnabas.broker.coordinator.group.streams.topology.Layout;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /** What the coordinator knows about a streams group beyond its records. A new coordinator learns it again. */
 final class GroupMemory {
-    private static final long FIRST_REMINDER_MS = 30_000;
-    private static final long LONGEST_REMINDER_MS = 3_600_000;
+    private static final ExponentialBackoff REMINDERS = new ExponentialBackoff(30_000, 3_600_000);
 
     /** Null until a heartbeat has computed it. */
     Layout layout;
@@ -35,7 +35,7 @@ final class GroupMemory {
     boolean descriptionRefused;
 
     private long nextReminderMs = Long.MIN_VALUE;
-    private long reminderPauseMs = FIRST_REMINDER_MS;
+    private long reminderPauseMs = REMINDERS.firstMs();
 
     /** Returns whether to ask a member for the description now. If none arrives, the pauses double. */
     boolean asksForDescription(long steadyMs) {
@@ -43,7 +43,7 @@ final class GroupMemory {
             return false;
         }
         nextReminderMs = steadyMs + reminderPauseMs;
-        reminderPauseMs = Math.min(2 * reminderPauseMs, LONGEST_REMINDER_MS);
+        reminderPauseMs = REMINDERS.after(reminderPauseMs);
         return true;
     }
 }

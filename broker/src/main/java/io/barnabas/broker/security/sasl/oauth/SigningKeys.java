@@ -38,7 +38,7 @@ final class SigningKeys implements AutoCloseable {
         var renewal = new Renewal<>(
                 "the OAuth provider's keys",
                 () -> new Renewal.Lease<>(read(url), periodMs, Long.MAX_VALUE),
-                Renewal.Backoff.of(settings, "sasl.oauthbearer.jwks.endpoint"));
+                Renewal.backoff(settings, "sasl.oauthbearer.jwks.endpoint"));
         try {
             renewal.get();
         } catch (IOException e) {
