@@ -1,7 +1,5 @@
 package io.barnabas.broker.coordinator.group.share;
 
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,9 +11,8 @@ import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.state.Alarm;
 import io.barnabas.broker.coordinator.group.state.Commit;
-import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
-import io.barnabas.broker.coordinator.group.state.MemberTimers;
+import io.barnabas.broker.coordinator.group.state.ModernGroup;
 import io.barnabas.broker.coordinator.group.state.StateCount;
 import io.barnabas.protocol.ErrorCode;
 
@@ -23,44 +20,29 @@ import io.barnabas.protocol.ErrorCode;
  * A share group: its members read the same partitions, so nothing is revoked and each member moves straight to its
  * target. Only records change the members, the epochs and the stored partitions.
  */
-final class ShareGroup implements Group {
+final class ShareGroup extends ModernGroup<ShareMember> {
     static final String TYPE = "share";
-    static final int FIRST_EPOCH = 1;
     static final int MAX_ID_LENGTH = 1_000;
 
-    private final String id;
-    private final Deadlines<Alarm> deadlines;
-    private final Map<String, ShareMember> members = new TreeMap<>();
-    private final Map<String, MemberTimers> timers = new HashMap<>();
     /** How many members subscribe to each topic. */
     private final Map<String, Integer> subscribers = new TreeMap<>();
 
-    private final StateCount stateCount = new StateCount(Count.SHARE_EMPTY);
     private final StateQueue queue = new StateQueue();
     private StoredPartitions stored = new StoredPartitions();
     private int epoch = FIRST_EPOCH;
     private long metadataHash;
-    private int targetEpoch = FIRST_EPOCH;
-    private long targetTimestampMs;
     private long heapBytes;
-    private int settledSize;
     private boolean rebalancing;
     private long checkedVersion = -1;
     private boolean hasNewPartitions;
 
     ShareGroup(String id, Deadlines<Alarm> deadlines) {
-        this.id = id;
-        this.deadlines = deadlines;
+        super(id, deadlines, new TreeMap<>(), new StateCount(Count.SHARE_EMPTY));
     }
 
     void replayEpoch(int next, long hash) {
         epoch = next;
         metadataHash = hash;
-    }
-
-    void replayTargetEpoch(int next, long timestampMs) {
-        targetEpoch = next;
-        targetTimestampMs = timestampMs;
     }
 
     void replayStored(StoredPartitions next) {
@@ -88,10 +70,7 @@ final class ShareGroup implements Group {
             resubscribe(gone.profile().topics(), Set.of());
             stateCount.move(members.isEmpty() ? Count.SHARE_EMPTY : Count.SHARE_STABLE);
         }
-        var running = timers.remove(memberId);
-        if (running != null) {
-            running.cancel();
-        }
+        removeTimers(memberId);
     }
 
     private void resubscribe(Set<String> before, Set<String> after) {
@@ -105,16 +84,6 @@ final class ShareGroup implements Group {
     private void grow(long bytes) {
         heapBytes += bytes;
         stateCount.memberBytes(heapBytes);
-    }
-
-    /** Returns null if there is no such member. */
-    ShareMember member(String memberId) {
-        return members.get(memberId);
-    }
-
-    /** A live view, in the order of their ids. */
-    Collection<ShareMember> members() {
-        return members.values();
     }
 
     Set<String> subscribedTopics() {
@@ -131,15 +100,6 @@ final class ShareGroup implements Group {
 
     long metadataHash() {
         return metadataHash;
-    }
-
-    int targetEpoch() {
-        return targetEpoch;
-    }
-
-    /** When the target assignment was computed; 0 if that is not known. */
-    long targetTimestampMs() {
-        return targetTimestampMs;
     }
 
     /**
@@ -174,17 +134,11 @@ final class ShareGroup implements Group {
 
     void settle() {
         rebalancing = false;
-        settledSize = size();
+        settledSize(size());
     }
 
     void startSession(String memberId, int timeoutMs, DecisionBuilder builder) {
-        timers.computeIfAbsent(memberId, missing -> new MemberTimers(id, memberId, deadlines))
-                .startSession(timeoutMs, builder);
-    }
-
-    @Override
-    public String id() {
-        return id;
+        timers(memberId).startSession(timeoutMs, builder);
     }
 
     @Override
@@ -208,28 +162,8 @@ final class ShareGroup implements Group {
     }
 
     @Override
-    public int size() {
-        return members.size();
-    }
-
-    @Override
-    public int settledSize() {
-        return settledSize;
-    }
-
-    @Override
-    public StateCount stateCount() {
-        return stateCount;
-    }
-
-    @Override
     public boolean isSubscribedTo(String topic) {
         return subscribers.containsKey(topic);
-    }
-
-    @Override
-    public void cancelTimers() {
-        timers.values().forEach(MemberTimers::cancel);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.barnabas.broker.coordinator.group.state;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +24,11 @@ import io.barnabas.protocol.coordinator.ConsumerGroupTargetAssignmentMetadataVal
  * <p>The group epoch rises with every change of members or subscriptions, and a new target assignment follows. The
  * members then move to the target's epoch one by one, each as soon as it has revoked the partitions it must give up.
  */
-public final class ConsumerGroup implements Group {
+public final class ConsumerGroup extends ModernGroup<ConsumerMember> {
     public static final String TYPE = "consumer";
     /** Target epoch of a group whose target assignment was deleted. */
     private static final int NO_TARGET = -1;
 
-    private static final int FIRST_EPOCH = 1;
     /** Approximate heap size of a partition that is assigned to a member. */
     private static final int PARTITION_BYTES = 100;
 
@@ -40,33 +38,24 @@ public final class ConsumerGroup implements Group {
     /** The same for a topic in the target assignment, with its later copies in the member's assignment. */
     private static final int TARGET_TOPIC_BYTES = 300;
 
-    private final String id;
-    private final Deadlines<Alarm> deadlines;
-    private final Map<String, ConsumerMember> members = new HashMap<>();
     private final Map<String, String> staticMembers = new HashMap<>();
     private final Map<String, Map<Uuid, Set<Integer>>> targets = new HashMap<>();
     private final Map<Uuid, Map<Integer, String>> owners = new HashMap<>();
-    private final Map<String, MemberTimers> timers = new HashMap<>();
     private final SubscribedTopics subscribedTopics = new SubscribedTopics();
     private int epoch = FIRST_EPOCH;
     private long metadataHash;
-    private int targetEpoch = FIRST_EPOCH;
-    private long targetTimestampMs;
     private int classicMembers;
     private boolean hasPartitionMetadata;
     private long checkedVersion = -1;
     private boolean regexRefreshDue;
-    private final StateCount stateCount = new StateCount(ConsumerState.EMPTY.count());
     private ConsumerState state = ConsumerState.EMPTY;
     /** How many members have reached the target epoch. */
     private int arrived;
 
-    private int settledSize;
     private long memberBytes;
 
     public ConsumerGroup(String id, Deadlines<Alarm> deadlines) {
-        this.id = id;
-        this.deadlines = deadlines;
+        super(id, deadlines, new HashMap<>(), new StateCount(ConsumerState.EMPTY.count()));
     }
 
     // ---- records ----
@@ -80,7 +69,7 @@ public final class ConsumerGroup implements Group {
     private void updateState() {
         if (members.isEmpty()) {
             state = ConsumerState.EMPTY;
-        } else if (epoch > targetEpoch) {
+        } else if (epoch > targetEpoch()) {
             state = ConsumerState.ASSIGNING;
         } else {
             state = arrived < members.size() ? ConsumerState.RECONCILING : ConsumerState.STABLE;
@@ -90,8 +79,8 @@ public final class ConsumerGroup implements Group {
 
     /** @param value null if the target assignment was deleted */
     public void replay(ConsumerGroupTargetAssignmentMetadataValue value) {
-        targetEpoch = value == null ? NO_TARGET : value.assignmentEpoch();
-        targetTimestampMs = value == null ? 0 : value.assignmentTimestamp();
+        replayTargetEpoch(
+                value == null ? NO_TARGET : value.assignmentEpoch(), value == null ? 0 : value.assignmentTimestamp());
         arrived = 0;
         for (var member : members.values()) {
             arrived += arrival(member);
@@ -100,7 +89,7 @@ public final class ConsumerGroup implements Group {
     }
 
     private int arrival(ConsumerMember member) {
-        return member != null && member.progress().hasReached(targetEpoch) ? 1 : 0;
+        return member != null && member.progress().hasReached(targetEpoch()) ? 1 : 0;
     }
 
     /** @param value null if the group does not use the regular expression any more */
@@ -213,10 +202,7 @@ public final class ConsumerGroup implements Group {
         if (member.profile().isStatic()) {
             staticMembers.remove(member.profile().instanceId(), memberId);
         }
-        var running = timers.remove(memberId);
-        if (running != null) {
-            running.cancel();
-        }
+        removeTimers(memberId);
         arrived -= arrival(member);
         stateCount.memberBytes(memberBytes);
         updateState();
@@ -260,11 +246,6 @@ public final class ConsumerGroup implements Group {
     // ---- what is known ----
 
     @Override
-    public String id() {
-        return id;
-    }
-
-    @Override
     public String type() {
         return TYPE;
     }
@@ -284,37 +265,13 @@ public final class ConsumerGroup implements Group {
     }
 
     @Override
-    public int settledSize() {
-        return settledSize;
-    }
-
-    @Override
-    public StateCount stateCount() {
-        return stateCount;
-    }
-
-    @Override
     public int generation() {
         return epoch;
     }
 
     @Override
-    public int size() {
-        return members.size();
-    }
-
-    @Override
     public boolean isSubscribedTo(String topic) {
         return subscribedTopics.includes(topic);
-    }
-
-    public Collection<ConsumerMember> members() {
-        return members.values();
-    }
-
-    /** Null if there is no such member. */
-    public ConsumerMember member(String memberId) {
-        return members.get(memberId);
     }
 
     /** Null if no member has this instance id. */
@@ -336,16 +293,6 @@ public final class ConsumerGroup implements Group {
     /** Hash of the subscribed topics' metadata, as recorded with the group epoch. */
     public long metadataHash() {
         return metadataHash;
-    }
-
-    /** Epoch of the target assignment; -1 if there is none. Lower than {@link #generation} while a new one is due. */
-    public int targetEpoch() {
-        return targetEpoch;
-    }
-
-    /** When the target assignment was computed; 0 if unknown. */
-    public long targetTimestampMs() {
-        return targetTimestampMs;
     }
 
     /** The member's target assignment; empty if it has none. The caller must not change it. */
@@ -435,10 +382,6 @@ public final class ConsumerGroup implements Group {
 
     // ---- not recorded ----
 
-    public void settledSize(int members) {
-        settledSize = members;
-    }
-
     /** The {@code Topics.changeVersion} the hash was last compared with; -1 if never. */
     public long checkedVersion() {
         return checkedVersion;
@@ -455,16 +398,6 @@ public final class ConsumerGroup implements Group {
 
     public void regexRefreshDue(boolean due) {
         regexRefreshDue = due;
-    }
-
-    /** The timers of one member, created if they are missing. */
-    public MemberTimers timers(String memberId) {
-        return timers.computeIfAbsent(memberId, missing -> new MemberTimers(id, memberId, deadlines));
-    }
-
-    @Override
-    public void cancelTimers() {
-        timers.values().forEach(MemberTimers::cancel);
     }
 
     @Override

@@ -27,8 +27,6 @@ final class GroupMemory {
     /** Whether a rebalance has been reported as begun, but not yet as over. */
     boolean rebalancing;
 
-    int settledSize;
-
     /** The encoded description of the topology; null if none is stored. */
     byte[] description;
 

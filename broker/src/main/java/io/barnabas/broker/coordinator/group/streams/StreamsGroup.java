@@ -1,7 +1,6 @@
 package io.barnabas.broker.coordinator.group.streams;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,8 +14,8 @@ import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.group.state.Alarm;
 import io.barnabas.broker.coordinator.group.state.Commit;
-import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.MemberTimers;
+import io.barnabas.broker.coordinator.group.state.ModernGroup;
 import io.barnabas.broker.coordinator.group.state.StateCount;
 import io.barnabas.broker.coordinator.group.streams.tasks.Role;
 import io.barnabas.broker.coordinator.group.streams.tasks.Task;
@@ -28,17 +27,11 @@ import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
  * A streams group as its records describe it. Records may come in any order, because compaction removes some: until the
  * load ends, a task may seem to be active in two members.
  */
-final class StreamsGroup implements Group {
+final class StreamsGroup extends ModernGroup<StreamsMember> {
     /** The heap for one task of a target assignment, and for the same task once the member holds it. */
     static final int TASK_BYTES = 500;
 
-    private static final int FIRST_EPOCH = 1;
-
-    private final String id;
-    private final Deadlines<Alarm> deadlines;
-    private final StateCount stateCount = new StateCount(StreamsState.EMPTY.count);
     private final GroupMemory memory = new GroupMemory();
-    private final Map<String, StreamsMember> members = new TreeMap<>();
     private final Map<String, StreamsMember> byInstance = new HashMap<>();
     private final Map<String, Map<Task, Role>> targets = new TreeMap<>();
 
@@ -47,20 +40,12 @@ final class StreamsGroup implements Group {
 
     private StreamsGroupMetadataValue metadata = new StreamsGroupMetadataValue().epoch(FIRST_EPOCH);
     private Topology topology;
-    private int targetEpoch = FIRST_EPOCH;
-    private long targetTimestampMs;
     private int membersAtTarget;
     private long memberBytes;
     private long targetTasks;
 
     StreamsGroup(String id, Deadlines<Alarm> deadlines) {
-        this.id = id;
-        this.deadlines = deadlines;
-    }
-
-    @Override
-    public String id() {
-        return id;
+        super(id, deadlines, new TreeMap<>(), new StateCount(StreamsState.EMPTY.count));
     }
 
     @Override
@@ -83,7 +68,7 @@ final class StreamsGroup implements Group {
             return StreamsState.EMPTY;
         } else if (topology == null || topology.epoch() != metadata.validatedTopologyEpoch()) {
             return StreamsState.NOT_READY;
-        } else if (generation() > targetEpoch) {
+        } else if (generation() > targetEpoch()) {
             return StreamsState.ASSIGNING;
         }
         return membersAtTarget == members.size() ? StreamsState.STABLE : StreamsState.RECONCILING;
@@ -95,28 +80,8 @@ final class StreamsGroup implements Group {
     }
 
     @Override
-    public int size() {
-        return members.size();
-    }
-
-    @Override
-    public int settledSize() {
-        return memory.settledSize;
-    }
-
-    @Override
-    public StateCount stateCount() {
-        return stateCount;
-    }
-
-    @Override
     public boolean isSubscribedTo(String topic) {
         return !isEmpty() && topology != null && topology.readerOf(topic) != null;
-    }
-
-    @Override
-    public void cancelTimers() {
-        members.values().forEach(member -> member.timers().cancel());
     }
 
     @Override
@@ -182,27 +147,9 @@ final class StreamsGroup implements Group {
         return topology;
     }
 
-    Collection<StreamsMember> members() {
-        return members.values();
-    }
-
-    /** Null if there is none. */
-    StreamsMember member(String memberId) {
-        return memberId == null ? null : members.get(memberId);
-    }
-
     /** Null if there is none. */
     StreamsMember staticMember(String instanceId) {
         return byInstance.get(instanceId);
-    }
-
-    int targetEpoch() {
-        return targetEpoch;
-    }
-
-    /** The wall-clock time of the target assignment; 0 if it is unknown. */
-    long targetTimestampMs() {
-        return targetTimestampMs;
     }
 
     boolean hasTarget(String memberId) {
@@ -243,9 +190,9 @@ final class StreamsGroup implements Group {
         recount();
     }
 
-    void setTargetEpoch(int epoch, long timestampMs) {
-        targetEpoch = epoch;
-        targetTimestampMs = timestampMs;
+    @Override
+    public void replayTargetEpoch(int epoch, long timestampMs) {
+        super.replayTargetEpoch(epoch, timestampMs);
         membersAtTarget = (int) members.values().stream()
                 .filter(member -> member.progress().hasReached(epoch))
                 .count();
@@ -263,7 +210,7 @@ final class StreamsGroup implements Group {
     void change(String memberId, Consumer<StreamsMember> change) {
         var member = members.get(memberId);
         if (member == null) {
-            member = new StreamsMember(memberId, new MemberTimers(id, memberId, deadlines));
+            member = new StreamsMember(memberId, timers(memberId));
             members.put(memberId, member);
         } else {
             unindex(member);
@@ -276,7 +223,7 @@ final class StreamsGroup implements Group {
     void remove(String memberId) {
         var member = members.remove(memberId);
         if (member != null) {
-            member.timers().cancel();
+            removeTimers(memberId);
             unindex(member);
             recount();
         }
@@ -289,7 +236,7 @@ final class StreamsGroup implements Group {
         for (var task : held(member)) {
             holders.computeIfAbsent(task, none -> new ArrayList<>(2)).add(member);
         }
-        membersAtTarget += member.progress().hasReached(targetEpoch) ? 1 : 0;
+        membersAtTarget += member.progress().hasReached(targetEpoch()) ? 1 : 0;
         memberBytes += member.heapBytes();
     }
 
@@ -302,7 +249,7 @@ final class StreamsGroup implements Group {
                 holders.remove(task);
             }
         }
-        membersAtTarget -= member.progress().hasReached(targetEpoch) ? 1 : 0;
+        membersAtTarget -= member.progress().hasReached(targetEpoch()) ? 1 : 0;
         memberBytes -= member.heapBytes();
     }
 

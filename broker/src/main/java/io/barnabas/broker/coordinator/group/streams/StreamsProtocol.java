@@ -58,7 +58,7 @@ public final class StreamsProtocol implements GroupProtocol {
                 member.timers().startRevocation(member.profile().rebalanceTimeoutMs(), builder);
             }
         }
-        group.memory().settledSize = group.size();
+        group.settledSize(group.size());
         if (group.state() != StreamsState.STABLE) {
             StreamsRebalances.begun(
                     group,

@@ -11,10 +11,10 @@ final class StreamsRebalances {
     static void begun(StreamsGroup group, Cause cause, String detail, DecisionBuilder builder) {
         var memory = group.memory();
         var kind = group.isEmpty() ? Notice.Kind.EMPTIED : Notice.Kind.REBALANCE_BEGUN;
-        builder.effect(group.notice(kind, cause, memory.settledSize, detail));
+        builder.effect(group.notice(kind, cause, group.settledSize(), detail));
         memory.rebalancing = !group.isEmpty();
         if (group.isEmpty()) {
-            memory.settledSize = 0;
+            group.settledSize(0);
         }
     }
 
@@ -22,7 +22,7 @@ final class StreamsRebalances {
         var memory = group.memory();
         if (memory.rebalancing && group.state() == StreamsState.STABLE) {
             memory.rebalancing = false;
-            memory.settledSize = group.size();
+            group.settledSize(group.size());
             builder.effect(group.notice(Notice.Kind.STABILIZED, "all members have their tasks"));
         }
     }

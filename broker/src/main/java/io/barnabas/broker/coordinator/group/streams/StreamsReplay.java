@@ -81,7 +81,7 @@ final class StreamsReplay {
             read(target.activeTasks(), Role.ACTIVE, tasks);
             group.setTarget(of.memberId(), tasks);
         } else if (value instanceof StreamsGroupTargetAssignmentMetadataValue target) {
-            group.setTargetEpoch(target.assignmentEpoch(), target.assignmentTimestamp());
+            group.replayTargetEpoch(target.assignmentEpoch(), target.assignmentTimestamp());
         } else if (value instanceof StreamsGroupMetadataValue metadata) {
             group.setMetadata(metadata);
         } else {
@@ -105,7 +105,7 @@ final class StreamsReplay {
         } else if (key instanceof StreamsGroupTargetAssignmentMemberKey of) {
             group.setTarget(of.memberId(), null);
         } else if (key instanceof StreamsGroupTargetAssignmentMetadataKey) {
-            group.setTargetEpoch(1, 0);
+            group.replayTargetEpoch(1, 0);
         } else if (key instanceof StreamsGroupTopologyKey) {
             group.setTopology(null);
         } else {
