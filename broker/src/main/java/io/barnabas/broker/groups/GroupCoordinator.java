@@ -138,7 +138,7 @@ public final class GroupCoordinator {
                 partitions,
                 readers,
                 timer,
-                () -> new Moment(clock.nowMs(), TimeUnit.NANOSECONDS.toMillis(clock.nanoTime())),
+                () -> new Moment(clock.nowMs(), clock.steadyMs()),
                 config.intValue("offsets.commit.timeout.ms"),
                 observer);
         partitions.listen(host);

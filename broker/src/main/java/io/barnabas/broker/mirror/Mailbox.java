@@ -1,13 +1,12 @@
 package io.barnabas.broker.mirror;
 
 import java.util.Queue;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -70,13 +69,13 @@ final class Mailbox {
     }
 
     private static String reasonOf(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = CompletableFutures.unwrap(failure);
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
     /** A time that never jumps, in ms. Only differences have a meaning. */
     long steadyMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+        return clock.steadyMs();
     }
 
     /** In ms since 1970. */

@@ -16,6 +16,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.metadata.image.MirrorSource;
@@ -231,7 +232,7 @@ final class SourceCluster {
                     .thenAccept(versions -> requireFetch(brokerId, versions))
                     .toCompletableFuture());
         }
-        var all = CompletableFuture.allOf(greetings.toArray(CompletableFuture<?>[]::new));
+        var all = CompletableFutures.allOf(greetings);
         mailbox.await(all, done -> greeted(null), this::greeted);
     }
 

@@ -3,10 +3,10 @@ package io.barnabas.broker.network;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.quota.Quotas;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Connection;
@@ -217,8 +217,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
 
     private void complete(Exchange exchange, ApiMessage response, Throwable failure) {
         exchange.response = response;
-        exchange.failure =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        exchange.failure = CompletableFutures.unwrap(failure);
         if (context.executor().inEventLoop()) {
             settle(exchange);
         } else {

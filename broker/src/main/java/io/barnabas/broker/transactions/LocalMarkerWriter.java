@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.protocol.ErrorCode;
@@ -48,12 +49,11 @@ public final class LocalMarkerWriter implements MarkerWriter {
         for (var target : targets) {
             results.computeIfAbsent(target, name -> write(marker, name));
         }
-        return CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
-                .thenApply(done -> {
-                    var errors = new LinkedHashMap<TopicPartition, ErrorCode>();
-                    results.forEach((name, result) -> errors.put(name, result.join()));
-                    return errors;
-                });
+        return CompletableFutures.allOf(results.values()).thenApply(done -> {
+            var errors = new LinkedHashMap<TopicPartition, ErrorCode>();
+            results.forEach((name, result) -> errors.put(name, result.join()));
+            return errors;
+        });
     }
 
     private CompletableFuture<ErrorCode> write(TransactionMarker marker, TopicPartition name) {

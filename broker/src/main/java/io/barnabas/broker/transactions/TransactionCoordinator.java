@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -107,7 +106,7 @@ public final class TransactionCoordinator {
                 partitions,
                 readers,
                 timer,
-                () -> new Moment(clock.nowMs(), TimeUnit.NANOSECONDS.toMillis(clock.nanoTime())),
+                () -> new Moment(clock.nowMs(), clock.steadyMs()),
                 COMMIT_MS,
                 new MarkerOrders());
     }

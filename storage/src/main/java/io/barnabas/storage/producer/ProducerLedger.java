@@ -362,13 +362,6 @@ public final class ProducerLedger {
                 .toList();
     }
 
-    /** When the producer of the oldest open transaction last wrote; −1 if none is open. */
-    public long oldestTransactionTimestampMs() {
-        var oldest = unstable.producerOfOldestOpen();
-        var state = oldest == null ? null : producers.get(oldest);
-        return state == null ? RecordBatch.NO_TIMESTAMP : state.lastTimestampMs();
-    }
-
     /** The offset after the last batch that was added. */
     public long endOffset() {
         return endOffset;

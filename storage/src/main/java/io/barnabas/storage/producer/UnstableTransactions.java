@@ -48,12 +48,6 @@ final class UnstableTransactions {
         return Math.min(undecided, undelivered);
     }
 
-    /** Id of the producer with the oldest open transaction; null if none is open. */
-    Long producerOfOldestOpen() {
-        var oldest = open.firstEntry();
-        return oldest == null ? null : oldest.getValue();
-    }
-
     void clear() {
         open.clear();
         unreplicated.clear();

@@ -29,6 +29,11 @@ public interface Clock {
         return TimeUnit.MILLISECONDS.toNanos(nowMs());
     }
 
+    /** {@link #nanoTime} in ms. */
+    default long steadyMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime());
+    }
+
     /** Waits for this time. */
     default void sleep(long ms) throws InterruptedException {
         Thread.sleep(ms);

@@ -227,16 +227,6 @@ public final class RecordCursor implements AutoCloseable {
         return valueSizeBytes >= 0;
     }
 
-    /** Negative for a null key. */
-    public int keySizeBytes() {
-        return keySizeBytes;
-    }
-
-    /** Negative for a null value. */
-    public int valueSizeBytes() {
-        return valueSizeBytes;
-    }
-
     /** Null if the record has no key. Not for a cursor that was created by {@link RecordBatch#walk}. */
     public ByteBuffer key() {
         return key;

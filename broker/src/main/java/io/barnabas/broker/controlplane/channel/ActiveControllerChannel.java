@@ -10,6 +10,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.peer.Peers;
@@ -236,8 +237,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
                 answer.complete(received);
                 return;
             }
-            var cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            var cause = CompletableFutures.unwrap(failure);
             if (cause instanceof PeerException unreached) {
                 retry(unreached.mayHaveArrived(), new ApiException(ErrorCode.NOT_CONTROLLER, unreached.getMessage()));
             } else if (cause instanceof ApiException refusal && isOfWrongNode(refusal.error())) {

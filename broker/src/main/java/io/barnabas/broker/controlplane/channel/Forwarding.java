@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ControllerChannel.Answer;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ApiException;
@@ -46,7 +47,7 @@ public final class Forwarding {
      * error, a client might repeat a change that has already been made.
      */
     private static Answer refused(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = CompletableFutures.unwrap(failure);
         if (cause instanceof ApiException refusal && refusal.error() == ErrorCode.NOT_CONTROLLER) {
             throw new ApiException(ErrorCode.REQUEST_TIMED_OUT, refusal.getMessage());
         }

@@ -1,11 +1,10 @@
 package io.barnabas.broker.controlplane.quorum;
 
 import java.net.ConnectException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lifelines;
 import io.barnabas.broker.peer.Lifelines.Lifeline;
 import io.barnabas.broker.time.Timer;
@@ -97,11 +96,7 @@ final class ProcessWatch implements AutoCloseable {
     boolean wasInterruptedWithin(long ms) {
         long lastMs = failedMs;
         return line == null && observations.lostMs() != Observations.NEVER
-                || lastMs != Observations.NEVER && nowMs() - lastMs < ms;
-    }
-
-    private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+                || lastMs != Observations.NEVER && clock.steadyMs() - lastMs < ms;
     }
 
     private void connect() {
@@ -114,7 +109,7 @@ final class ProcessWatch implements AutoCloseable {
             if (failure == null) {
                 reached(next);
             } else {
-                failed(failure instanceof CompletionException ? failure.getCause() : failure);
+                failed(CompletableFutures.unwrap(failure));
             }
         });
     }
@@ -126,7 +121,7 @@ final class ProcessWatch implements AutoCloseable {
                 return;
             }
             reached = true;
-            reachedMs = nowMs();
+            reachedMs = clock.steadyMs();
             failures = 0;
             refusals = 0;
             line = next;
@@ -140,8 +135,8 @@ final class ProcessWatch implements AutoCloseable {
             return;
         }
         line = null;
-        observations = new Observations(nowMs(), Observations.NEVER);
-        timer.schedule(nowMs() - reachedMs > RETRY_MS ? 0 : AFTER_SHORT_LINE_MS, this::connect);
+        observations = new Observations(clock.steadyMs(), Observations.NEVER);
+        timer.schedule(clock.steadyMs() - reachedMs > RETRY_MS ? 0 : AFTER_SHORT_LINE_MS, this::connect);
     }
 
     private void failed(Throwable failure) {
@@ -155,9 +150,9 @@ final class ProcessWatch implements AutoCloseable {
             refusals = reached && isGone ? Math.min(refusals + 1, REFUSALS + 1) : 0;
             ends = refusals == REFUSALS;
             if (refusals <= REFUSALS) {
-                observations = new Observations(observations.lostMs(), ends ? nowMs() : Observations.NEVER);
+                observations = new Observations(observations.lostMs(), ends ? clock.steadyMs() : Observations.NEVER);
             }
-            failedMs = reached ? nowMs() : Observations.NEVER;
+            failedMs = reached ? clock.steadyMs() : Observations.NEVER;
             boolean isUrgent = reached && failures < EARLY_ATTEMPTS || refusals > 0 && refusals < REFUSALS;
             timer.schedule(isUrgent ? SOON_MS : RETRY_MS, this::connect);
         }

@@ -2,13 +2,13 @@ package io.barnabas.broker.controlplane.quorum;
 
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.SecurityProtocol;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode;
@@ -241,7 +241,7 @@ public final class VoterChanges {
     }
 
     private static Refusal refusal(Throwable failure, String voter) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = CompletableFutures.unwrap(failure);
         if (cause instanceof UnsupportedOperationException) {
             return new Refusal(
                     ErrorCode.UNSUPPORTED_VERSION,

@@ -4,10 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.clientmetrics.ClientMetrics;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -16,21 +15,12 @@ import io.barnabas.protocol.message.GetTelemetrySubscriptionsRequest;
 import io.barnabas.protocol.message.GetTelemetrySubscriptionsResponse;
 
 /** API 71 · GetTelemetrySubscriptions · v0. Tells a client which of its metrics to push, and how often (KIP-714). */
-public final class GetTelemetrySubscriptionsHandler implements Handler<GetTelemetrySubscriptionsRequest> {
+public final class GetTelemetrySubscriptionsHandler extends AbstractHandler<GetTelemetrySubscriptionsRequest> {
     private final ClientMetrics metrics;
 
     public GetTelemetrySubscriptionsHandler(ClientMetrics metrics) {
+        super(ApiKey.GET_TELEMETRY_SUBSCRIPTIONS, Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.metrics = metrics;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.GET_TELEMETRY_SUBSCRIPTIONS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -4,10 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.clientmetrics.ClientMetrics;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -16,21 +15,12 @@ import io.barnabas.protocol.message.PushTelemetryRequest;
 import io.barnabas.protocol.message.PushTelemetryResponse;
 
 /** API 72 · PushTelemetry · v0. Takes the metrics of a client (KIP-714). */
-public final class PushTelemetryHandler implements Handler<PushTelemetryRequest> {
+public final class PushTelemetryHandler extends AbstractHandler<PushTelemetryRequest> {
     private final ClientMetrics metrics;
 
     public PushTelemetryHandler(ClientMetrics metrics) {
+        super(ApiKey.PUSH_TELEMETRY, Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.metrics = metrics;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.PUSH_TELEMETRY;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -4,11 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -21,24 +20,15 @@ import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroke
  * API 60 · DescribeCluster · v0–2. v1: endpoint types (KIP-919); this listener is an endpoint of type broker. v2:
  * fenced brokers, if the client asks for them.
  */
-public final class DescribeClusterHandler implements Handler<DescribeClusterRequest> {
+public final class DescribeClusterHandler extends AbstractHandler<DescribeClusterRequest> {
     static final byte BROKERS = 1;
     static final byte CONTROLLERS = 2;
 
     private final Cluster cluster;
 
     public DescribeClusterHandler(Cluster cluster) {
+        super(ApiKey.DESCRIBE_CLUSTER, Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLUSTER;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -7,11 +7,10 @@ import java.util.function.Supplier;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.quorum.QuorumState;
@@ -25,26 +24,17 @@ import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroke
  * API 60 · DescribeCluster · v0–2, on a controller listener, which is an endpoint of type controller (KIP-919). Admin
  * clients with {@code bootstrap.controllers} use it to find the controllers. As in Kafka, they need ALTER on the cluster.
  */
-public final class DescribeControllersHandler implements Handler<DescribeClusterRequest> {
+public final class DescribeControllersHandler extends AbstractHandler<DescribeClusterRequest> {
     private final Cluster cluster;
     private final QuorumMember self;
     private final Supplier<QuorumState> quorum;
 
     /** @param self this node, which knows all controllers */
     public DescribeControllersHandler(Cluster cluster, QuorumMember self, Supplier<QuorumState> quorum) {
+        super(ApiKey.DESCRIBE_CLUSTER, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.self = self;
         this.quorum = quorum;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLUSTER;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

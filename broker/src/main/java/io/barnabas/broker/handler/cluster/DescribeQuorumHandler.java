@@ -1,13 +1,10 @@
 package io.barnabas.broker.handler.cluster;
 
-import java.util.concurrent.CompletionStage;
-
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -19,26 +16,14 @@ import io.barnabas.protocol.message.DescribeQuorumResponse;
  * API 55 · DescribeQuorum · v0–2. v1: when replicas last fetched (KIP-836); v2: directory ids and listeners (KIP-853).
  * The controller answers with a {@link QuorumDescription}.
  */
-public final class DescribeQuorumHandler implements Handler<DescribeQuorumRequest> {
-    private final ControllerCall<DescribeQuorumRequest, DescribeQuorumResponse> controller;
-
+public final class DescribeQuorumHandler extends ControllerCallHandler<DescribeQuorumRequest, DescribeQuorumResponse> {
     public DescribeQuorumHandler(ControllerCall<DescribeQuorumRequest, DescribeQuorumResponse> controller) {
-        this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_QUORUM;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
-    }
-
-    @Override
-    public CompletionStage<DescribeQuorumResponse> handle(RequestContext context, DescribeQuorumRequest request) {
-        return controller.ask(context, request);
+        super(
+                ApiKey.DESCRIBE_QUORUM,
+                Access.cluster(Operation.DESCRIBE),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME,
+                controller);
     }
 
     @Override

@@ -12,10 +12,9 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.groups.RebalanceEntry;
 import io.barnabas.broker.groups.RebalanceLog;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -34,7 +33,7 @@ import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
  * <p>A client gets only the topics and groups that it may describe, and the times of all requests only if it may describe
  * the cluster.
  */
-public final class NodeReportHandler implements Handler<NodeReportRequest> {
+public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> {
     private final Telemetry telemetry;
     private final RebalanceLog rebalances;
     private final ShareReports shares;
@@ -56,6 +55,7 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
             Supplier<CompletionStage<Integer>> strayLogs,
             Supplier<String> version,
             LongSupplier nanos) {
+        super(ApiKey.NODE_REPORT, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.telemetry = telemetry;
         this.rebalances = rebalances;
         this.shares = shares;
@@ -64,16 +64,6 @@ public final class NodeReportHandler implements Handler<NodeReportRequest> {
         this.version = version;
         this.nanos = nanos;
         beganNanos = nanos.getAsLong();
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.NODE_REPORT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

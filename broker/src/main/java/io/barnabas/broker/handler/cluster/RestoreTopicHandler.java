@@ -5,11 +5,10 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.InternalTopic;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -22,24 +21,15 @@ import io.barnabas.protocol.message.RestoreTopicResponse;
  * API 1012 · RestoreTopic · v0, which is our own. Creates a topic for stray logs. It needs no permission on the topic:
  * whoever may alter the cluster can grant themselves any.
  */
-public final class RestoreTopicHandler implements Handler<RestoreTopicRequest> {
+public final class RestoreTopicHandler extends AbstractHandler<RestoreTopicRequest> {
     private final ControllerCall<RestoreTopicRequest, RestoreTopicResponse> controller;
     private final BrokerConfig config;
 
     public RestoreTopicHandler(
             ControllerCall<RestoreTopicRequest, RestoreTopicResponse> controller, BrokerConfig config) {
+        super(ApiKey.RESTORE_TOPIC, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.controller = controller;
         this.config = config;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.RESTORE_TOPIC;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -8,10 +8,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -27,23 +26,14 @@ import io.barnabas.storage.store.StrayLog;
  * API 1011 · StrayLogs · v0, which is our own. Lists or claims the stray logs of this broker, for {@code
  * barnabas topic restore}.
  */
-public final class StrayLogsHandler implements Handler<StrayLogsRequest> {
+public final class StrayLogsHandler extends AbstractHandler<StrayLogsRequest> {
     private final LogStore logs;
     private final Executor diskThreads;
 
     public StrayLogsHandler(LogStore logs, Executor diskThreads) {
+        super(ApiKey.STRAY_LOGS, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.logs = logs;
         this.diskThreads = diskThreads;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.STRAY_LOGS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

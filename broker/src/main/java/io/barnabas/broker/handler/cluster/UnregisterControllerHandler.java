@@ -1,13 +1,10 @@
 package io.barnabas.broker.handler.cluster;
 
-import java.util.concurrent.CompletionStage;
-
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -19,28 +16,16 @@ import io.barnabas.protocol.message.UnregisterControllerResponse;
  * API 94 · UnregisterController · v0. Forgets a controller that does not come back, so that its feature levels no longer
  * prevent an upgrade (KIP-1312).
  */
-public final class UnregisterControllerHandler implements Handler<UnregisterControllerRequest> {
-    private final ControllerCall<UnregisterControllerRequest, UnregisterControllerResponse> controller;
-
+public final class UnregisterControllerHandler
+        extends ControllerCallHandler<UnregisterControllerRequest, UnregisterControllerResponse> {
     public UnregisterControllerHandler(
             ControllerCall<UnregisterControllerRequest, UnregisterControllerResponse> controller) {
-        this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.UNREGISTER_CONTROLLER;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
-    }
-
-    @Override
-    public CompletionStage<UnregisterControllerResponse> handle(
-            RequestContext context, UnregisterControllerRequest request) {
-        return controller.ask(context, request);
+        super(
+                ApiKey.UNREGISTER_CONTROLLER,
+                Access.cluster(Operation.ALTER),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME,
+                controller);
     }
 
     @Override

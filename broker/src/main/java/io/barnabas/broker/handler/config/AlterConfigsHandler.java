@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -24,23 +23,14 @@ import io.barnabas.protocol.message.ApiKey;
  * API 33 · AlterConfigs · v0–2. The legacy request: it replaces all configs of each resource. It cannot change log
  * levels.
  */
-final class AlterConfigsHandler implements Handler<AlterConfigsRequest> {
+final class AlterConfigsHandler extends AbstractHandler<AlterConfigsRequest> {
     private final ConfigChanges changes;
     private final ControllerCall<AlterConfigsRequest, AlterConfigsResponse> controller;
 
     AlterConfigsHandler(ConfigChanges changes, ControllerCall<AlterConfigsRequest, AlterConfigsResponse> controller) {
+        super(ApiKey.ALTER_CONFIGS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.changes = changes;
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_CONFIGS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -15,11 +15,10 @@ import io.barnabas.broker.config.DescribedConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.logging.Logging;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.TopicNames;
@@ -39,7 +38,7 @@ import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsSynon
  * this broker does not send. The response comes from this broker's own configuration and its newest metadata. Each
  * resource succeeds or fails on its own.
  */
-final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
+final class DescribeConfigsHandler extends AbstractHandler<DescribeConfigsRequest> {
     /** No larger response is sent, so it is not built either. */
     private static final long MAX_BYTES = Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 16);
 
@@ -47,18 +46,9 @@ final class DescribeConfigsHandler implements Handler<DescribeConfigsRequest> {
     private final Cluster cluster;
 
     DescribeConfigsHandler(NodeConfig config, Cluster cluster) {
+        super(ApiKey.DESCRIBE_CONFIGS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.config = config;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CONFIGS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -24,25 +23,16 @@ import io.barnabas.protocol.message.IncrementalAlterConfigsResponse.AlterConfigs
  * API 44 · IncrementalAlterConfigs · v0–1. Sets or deletes single configs, and appends to or subtracts from lists
  * (KIP-339). It also changes log levels (KIP-412).
  */
-final class IncrementalAlterConfigsHandler implements Handler<IncrementalAlterConfigsRequest> {
+final class IncrementalAlterConfigsHandler extends AbstractHandler<IncrementalAlterConfigsRequest> {
     private final ConfigChanges changes;
     private final ControllerCall<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> controller;
 
     IncrementalAlterConfigsHandler(
             ConfigChanges changes,
             ControllerCall<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> controller) {
+        super(ApiKey.INCREMENTAL_ALTER_CONFIGS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.changes = changes;
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.INCREMENTAL_ALTER_CONFIGS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

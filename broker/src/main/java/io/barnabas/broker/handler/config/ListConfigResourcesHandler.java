@@ -9,10 +9,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -28,7 +27,7 @@ import io.barnabas.protocol.message.ListConfigResourcesResponse.ConfigResource;
  * lists the requested types, or all (KIP-1142). Topics and brokers are always listed; resources of other types only if
  * they have configs.
  */
-final class ListConfigResourcesHandler implements Handler<ListConfigResourcesRequest> {
+final class ListConfigResourcesHandler extends AbstractHandler<ListConfigResourcesRequest> {
     /** The order of the types in Kafka's response. */
     private static final List<ResourceType> ORDER = List.of(
             ResourceType.GROUP,
@@ -40,17 +39,12 @@ final class ListConfigResourcesHandler implements Handler<ListConfigResourcesReq
     private final Cluster cluster;
 
     ListConfigResourcesHandler(Cluster cluster) {
+        super(
+                ApiKey.LIST_CONFIG_RESOURCES,
+                Access.cluster(Operation.DESCRIBE_CONFIGS),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_CONFIG_RESOURCES;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE_CONFIGS), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -1,13 +1,10 @@
 package io.barnabas.broker.handler.controller;
 
-import java.util.concurrent.CompletionStage;
-
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -16,28 +13,16 @@ import io.barnabas.protocol.message.AssignReplicasToDirsRequest;
 import io.barnabas.protocol.message.AssignReplicasToDirsResponse;
 
 /** API 73 · AssignReplicasToDirs · v0. A broker reports which log directories hold its replicas (KIP-858). */
-public final class AssignReplicasToDirsHandler implements Handler<AssignReplicasToDirsRequest> {
-    private final ControllerCall<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> controller;
-
+public final class AssignReplicasToDirsHandler
+        extends ControllerCallHandler<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> {
     public AssignReplicasToDirsHandler(
             ControllerCall<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse> controller) {
-        this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ASSIGN_REPLICAS_TO_DIRS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
-    }
-
-    @Override
-    public CompletionStage<AssignReplicasToDirsResponse> handle(
-            RequestContext context, AssignReplicasToDirsRequest request) {
-        return controller.ask(context, request);
+        super(
+                ApiKey.ASSIGN_REPLICAS_TO_DIRS,
+                Access.cluster(Operation.CLUSTER_ACTION),
+                Cost.PER_ENTRY,
+                Ordering.ONE_AT_A_TIME,
+                controller);
     }
 
     @Override

@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.channel.ForwardedClient;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AclsNotLoaded;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.ControllerException;
@@ -31,7 +31,7 @@ import io.barnabas.protocol.wire.WireWriter;
  * API 1001 · ForwardToController · v0, which is our own. A broker forwards the request of a client, or sends one on its
  * own behalf. A client's permissions are those of its own principal and address.
  */
-public final class ForwardToControllerHandler implements Handler<ForwardToControllerRequest> {
+public final class ForwardToControllerHandler extends AbstractHandler<ForwardToControllerRequest> {
     private final ControllerChannel controller;
     private final Supplier<History> history;
 
@@ -40,18 +40,13 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
      * @param history of the committed metadata of this node
      */
     public ForwardToControllerHandler(ControllerChannel controller, Supplier<History> history) {
+        super(
+                ApiKey.FORWARD_TO_CONTROLLER,
+                Access.cluster(Operation.CLUSTER_ACTION),
+                Cost.PER_ENTRY,
+                Ordering.OVERLAPPING);
         this.controller = controller;
         this.history = history;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.FORWARD_TO_CONTROLLER;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.OVERLAPPING);
     }
 
     @Override
@@ -86,7 +81,7 @@ public final class ForwardToControllerHandler implements Handler<ForwardToContro
     }
 
     private static ForwardToControllerResponse refusal(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = CompletableFutures.unwrap(failure);
         if (!(cause instanceof ApiException refusal)) {
             throw new CompletionException(cause);
         }

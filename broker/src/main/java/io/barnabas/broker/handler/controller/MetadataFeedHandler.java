@@ -3,11 +3,10 @@ package io.barnabas.broker.handler.controller;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -19,21 +18,12 @@ import io.barnabas.protocol.message.MetadataFeedResponse;
  * API 1002 · MetadataFeed · v0, which is our own. A node that is not a voter fetches the committed metadata that it
  * does not have yet.
  */
-public final class MetadataFeedHandler implements Handler<MetadataFeedRequest> {
+public final class MetadataFeedHandler extends AbstractHandler<MetadataFeedRequest> {
     private final ControllerCall<MetadataFeedRequest, MetadataFeedResponse> feed;
 
     public MetadataFeedHandler(ControllerCall<MetadataFeedRequest, MetadataFeedResponse> feed) {
+        super(ApiKey.METADATA_FEED, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
         this.feed = feed;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.METADATA_FEED;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -3,11 +3,10 @@ package io.barnabas.broker.handler.controller;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -19,22 +18,13 @@ import io.barnabas.protocol.message.RaftMessageResponse;
  * API 1000 · RaftMessage · v0, which is our own. A message of the consensus protocol from another voter. A leader sends
  * the next entries before the last ones are confirmed, so the requests of a connection overlap.
  */
-public final class RaftMessageHandler implements Handler<RaftMessageRequest> {
+public final class RaftMessageHandler extends AbstractHandler<RaftMessageRequest> {
     private final ControllerCall<RaftMessageRequest, RaftMessageResponse> quorum;
 
     /** @param quorum this node's member of the metadata quorum */
     public RaftMessageHandler(ControllerCall<RaftMessageRequest, RaftMessageResponse> quorum) {
+        super(ApiKey.RAFT_MESSAGE, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.OVERLAPPING);
         this.quorum = quorum;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.RAFT_MESSAGE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.OVERLAPPING);
     }
 
     @Override

@@ -10,10 +10,9 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -29,30 +28,20 @@ import io.barnabas.protocol.message.ApiKey;
  * API 91 · AlterShareGroupOffsets · v0. Sets the start offsets of a share group without members, and forgets what was
  * delivered. A missing group is created.
  */
-final class AlterShareGroupOffsetsHandler implements Handler<AlterShareGroupOffsetsRequest> {
+final class AlterShareGroupOffsetsHandler extends AbstractHandler<AlterShareGroupOffsetsRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.READ, ResourceType.GROUP, (AlterShareGroupOffsetsRequest request) -> request.groupId())
+            .and(Access.PER_RESOURCE);
+
     private final GroupCoordinator coordinator;
     private final Supplier<Optional<String>> whyOff;
     private final Cluster cluster;
 
     AlterShareGroupOffsetsHandler(GroupCoordinator coordinator, Supplier<Optional<String>> whyOff, Cluster cluster) {
+        super(ApiKey.ALTER_SHARE_GROUP_OFFSETS, ACCESS, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.whyOff = whyOff;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_SHARE_GROUP_OFFSETS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                        Operation.READ,
-                        ResourceType.GROUP,
-                        (AlterShareGroupOffsetsRequest request) -> request.groupId())
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -28,21 +28,12 @@ import io.barnabas.protocol.message.ConsumerGroupDescribeResponse.TopicPartition
  * API 69 · ConsumerGroupDescribe · v0–1. Describes consumer groups with their members, current assignments and target
  * assignments (KIP-848). Classic groups get GROUP_ID_NOT_FOUND. v1: the protocol that each member uses.
  */
-final class ConsumerGroupDescribeHandler implements Handler<ConsumerGroupDescribeRequest> {
+final class ConsumerGroupDescribeHandler extends AbstractHandler<ConsumerGroupDescribeRequest> {
     private final GroupCoordinator coordinator;
 
     ConsumerGroupDescribeHandler(GroupCoordinator coordinator) {
+        super(ApiKey.CONSUMER_GROUP_DESCRIBE, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CONSUMER_GROUP_DESCRIBE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -72,7 +63,7 @@ final class ConsumerGroupDescribeHandler implements Handler<ConsumerGroupDescrib
                                             shard -> shard.describeConsumer(name),
                                             error -> failed(name, error))));
         }
-        return GroupHandlers.inOrder(answers).thenApply(groups -> {
+        return CompletableFutures.inOrder(answers).thenApply(groups -> {
             if (request.includeAuthorizedOperations()) {
                 for (var group : groups) {
                     if (group.errorCode() == ErrorCode.NONE.code()) {

@@ -8,10 +8,9 @@ import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.groups.RegexSubscriptions;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -25,28 +24,18 @@ import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
  * assignments and leave (KIP-848). v1: members choose their own ids; subscriptions by regular expression,
  * which match only topics that the client may describe.
  */
-final class ConsumerGroupHeartbeatHandler implements Handler<ConsumerGroupHeartbeatRequest> {
+final class ConsumerGroupHeartbeatHandler extends AbstractHandler<ConsumerGroupHeartbeatRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.READ, ResourceType.GROUP, (ConsumerGroupHeartbeatRequest request) -> request.groupId())
+            .and(Access.PER_RESOURCE);
+
     private final GroupCoordinator coordinator;
     private final RegexSubscriptions regexes;
 
     ConsumerGroupHeartbeatHandler(GroupCoordinator coordinator, RegexSubscriptions regexes) {
+        super(ApiKey.CONSUMER_GROUP_HEARTBEAT, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.regexes = regexes;
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CONSUMER_GROUP_HEARTBEAT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                        Operation.READ,
-                        ResourceType.GROUP,
-                        (ConsumerGroupHeartbeatRequest request) -> request.groupId())
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

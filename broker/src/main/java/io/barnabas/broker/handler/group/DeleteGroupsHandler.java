@@ -10,10 +10,10 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -24,21 +24,12 @@ import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.DeleteGroupsResponse.DeletableGroupResult;
 
 /** API 42 · DeleteGroups · v0–3. Deletes groups and their offsets. Only empty groups can be deleted. */
-final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest> {
+final class DeleteGroupsHandler extends AbstractHandler<DeleteGroupsRequest> {
     private final GroupCoordinator coordinator;
 
     DeleteGroupsHandler(GroupCoordinator coordinator) {
+        super(ApiKey.DELETE_GROUPS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_GROUPS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -54,7 +45,7 @@ final class DeleteGroupsHandler implements Handler<DeleteGroupsRequest> {
                         partition,
                         (shard, now, pending) -> shard.deleteGroups(now, groups, pending),
                         error -> failed(groups, error))));
-        return GroupHandlers.inOrder(answers).thenApply(parts -> {
+        return CompletableFutures.inOrder(answers).thenApply(parts -> {
             var response = new DeleteGroupsResponse();
             parts.forEach(part -> response.results().addAll(part.results()));
             response.results()

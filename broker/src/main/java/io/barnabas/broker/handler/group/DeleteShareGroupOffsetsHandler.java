@@ -9,10 +9,9 @@ import java.util.function.Supplier;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -23,28 +22,18 @@ import io.barnabas.protocol.message.DeleteShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.DeleteShareGroupOffsetsResponse.DeleteShareGroupOffsetsResponseTopic;
 
 /** API 92 · DeleteShareGroupOffsets · v0. Deletes the state that a share group without members has for topics. */
-final class DeleteShareGroupOffsetsHandler implements Handler<DeleteShareGroupOffsetsRequest> {
+final class DeleteShareGroupOffsetsHandler extends AbstractHandler<DeleteShareGroupOffsetsRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.DELETE, ResourceType.GROUP, (DeleteShareGroupOffsetsRequest request) -> request.groupId())
+            .and(Access.PER_RESOURCE);
+
     private final GroupCoordinator coordinator;
     private final Supplier<Optional<String>> whyOff;
 
     DeleteShareGroupOffsetsHandler(GroupCoordinator coordinator, Supplier<Optional<String>> whyOff) {
+        super(ApiKey.DELETE_SHARE_GROUP_OFFSETS, ACCESS, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.whyOff = whyOff;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_SHARE_GROUP_OFFSETS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                        Operation.DELETE,
-                        ResourceType.GROUP,
-                        (DeleteShareGroupOffsetsRequest request) -> request.groupId())
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -28,21 +28,12 @@ import io.barnabas.protocol.message.DescribeGroupsResponse.DescribedGroup;
  * <p>v3: authorized operations (KIP-430); v4: static members; v6: a group that does not exist gets GROUP_ID_NOT_FOUND
  * (KIP-1043); older versions return a dead group without an error.
  */
-final class DescribeGroupsHandler implements Handler<DescribeGroupsRequest> {
+final class DescribeGroupsHandler extends AbstractHandler<DescribeGroupsRequest> {
     private final GroupCoordinator coordinator;
 
     DescribeGroupsHandler(GroupCoordinator coordinator) {
+        super(ApiKey.DESCRIBE_GROUPS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_GROUPS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -66,7 +57,7 @@ final class DescribeGroupsHandler implements Handler<DescribeGroupsRequest> {
                             shard -> shard.describe(caller, group),
                             error -> failed(group, error))));
         }
-        return GroupHandlers.inOrder(answers).thenApply(groups -> {
+        return CompletableFutures.inOrder(answers).thenApply(groups -> {
             if (request.includeAuthorizedOperations()) {
                 for (var group : groups) {
                     if (group.errorCode() == ErrorCode.NONE.code()) {

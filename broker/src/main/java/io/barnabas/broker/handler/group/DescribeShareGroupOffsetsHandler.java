@@ -14,10 +14,10 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -37,7 +37,7 @@ import io.barnabas.protocol.message.DescribeShareGroupOffsetsResponse.DescribeSh
  * API 90 · DescribeShareGroupOffsets · v0–1. Returns the start offsets of share groups. Null topics ask for all that a
  * group has state for. v1: the lag.
  */
-final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGroupOffsetsRequest> {
+final class DescribeShareGroupOffsetsHandler extends AbstractHandler<DescribeShareGroupOffsetsRequest> {
     private final GroupCoordinator coordinator;
     private final Supplier<Optional<String>> whyOff;
     private final Cluster cluster;
@@ -45,20 +45,11 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
 
     DescribeShareGroupOffsetsHandler(
             GroupCoordinator coordinator, Supplier<Optional<String>> whyOff, Cluster cluster, ShareOffsets offsets) {
+        super(ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.whyOff = whyOff;
         this.cluster = cluster;
         this.offsets = offsets;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -82,7 +73,7 @@ final class DescribeShareGroupOffsetsHandler implements Handler<DescribeShareGro
                 answers.add(named(context, group));
             }
         }
-        return GroupHandlers.inOrder(answers)
+        return CompletableFutures.inOrder(answers)
                 .thenApply(groups -> new DescribeShareGroupOffsetsResponse().groups(groups));
     }
 

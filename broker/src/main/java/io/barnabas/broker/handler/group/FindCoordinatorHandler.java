@@ -8,10 +8,9 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -30,7 +29,7 @@ import io.barnabas.protocol.message.FindCoordinatorResponse.Coordinator;
  * transactional ids, the topic is {@code __transaction_state}, and for share partitions {@code __share_group_state}. Each
  * topic is created when a client asks for the first coordinator.
  */
-final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest> {
+final class FindCoordinatorHandler extends AbstractHandler<FindCoordinatorRequest> {
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
     private static final byte SHARE = 2;
@@ -43,18 +42,9 @@ final class FindCoordinatorHandler implements Handler<FindCoordinatorRequest> {
     private final AutoTopics autoTopics;
 
     FindCoordinatorHandler(Cluster cluster, AutoTopics autoTopics) {
+        super(ApiKey.FIND_COORDINATOR, Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.autoTopics = autoTopics;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.FIND_COORDINATOR;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -1,9 +1,6 @@
 package io.barnabas.broker.handler.group;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
@@ -53,15 +50,5 @@ public final class GroupHandlers {
                 context.clientAddress().toString(),
                 topic -> context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic),
                 context.principal().text());
-    }
-
-    /** Completes with the results of all futures, in the same order. */
-    public static <R> CompletableFuture<List<R>> inOrder(Collection<CompletableFuture<R>> futures) {
-        return CompletableFuture.allOf(futures.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> {
-                    var results = new ArrayList<R>(futures.size());
-                    futures.forEach(future -> results.add(future.join()));
-                    return results;
-                });
     }
 }

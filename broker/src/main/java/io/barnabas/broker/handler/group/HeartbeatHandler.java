@@ -5,10 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -18,22 +17,15 @@ import io.barnabas.protocol.message.HeartbeatRequest;
 import io.barnabas.protocol.message.HeartbeatResponse;
 
 /** API 12 · Heartbeat · v0–4. v3: static members. */
-final class HeartbeatHandler implements Handler<HeartbeatRequest> {
+final class HeartbeatHandler extends AbstractHandler<HeartbeatRequest> {
+    private static final Access ACCESS =
+            Access.to(Operation.READ, ResourceType.GROUP, (HeartbeatRequest request) -> request.groupId());
+
     private final GroupCoordinator coordinator;
 
     HeartbeatHandler(GroupCoordinator coordinator) {
+        super(ApiKey.HEARTBEAT, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.HEARTBEAT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(Operation.READ, ResourceType.GROUP, (HeartbeatRequest request) -> request.groupId());
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -6,10 +6,9 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -25,24 +24,17 @@ import io.barnabas.protocol.message.JoinGroupResponse;
  * members (KIP-345); v7: protocol type and name may be null; v8: reason (KIP-800); v9: skipAssignment (KIP-814). The
  * response is sent when all members have joined.
  */
-final class JoinGroupHandler implements Handler<JoinGroupRequest> {
+final class JoinGroupHandler extends AbstractHandler<JoinGroupRequest> {
+    private static final Access ACCESS =
+            Access.to(Operation.READ, ResourceType.GROUP, (JoinGroupRequest request) -> request.groupId());
+
     private static final short FIRST_NULLABLE_PROTOCOL_VERSION = 7;
 
     private final GroupCoordinator coordinator;
 
     JoinGroupHandler(GroupCoordinator coordinator) {
+        super(ApiKey.JOIN_GROUP, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.JOIN_GROUP;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(Operation.READ, ResourceType.GROUP, (JoinGroupRequest request) -> request.groupId());
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -5,10 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -19,24 +18,17 @@ import io.barnabas.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.barnabas.protocol.message.LeaveGroupResponse;
 
 /** API 13 · LeaveGroup · v0–5. v3: many members at once, also static members (KIP-345); v5: reason (KIP-800). */
-final class LeaveGroupHandler implements Handler<LeaveGroupRequest> {
+final class LeaveGroupHandler extends AbstractHandler<LeaveGroupRequest> {
+    private static final Access ACCESS =
+            Access.to(Operation.READ, ResourceType.GROUP, (LeaveGroupRequest request) -> request.groupId());
+
     private static final short FIRST_BATCH_VERSION = 3;
 
     private final GroupCoordinator coordinator;
 
     LeaveGroupHandler(GroupCoordinator coordinator) {
+        super(ApiKey.LEAVE_GROUP, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LEAVE_GROUP;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(Operation.READ, ResourceType.GROUP, (LeaveGroupRequest request) -> request.groupId());
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

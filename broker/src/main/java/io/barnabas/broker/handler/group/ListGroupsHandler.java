@@ -5,10 +5,10 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -22,21 +22,12 @@ import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
  * API 16 · ListGroups · v0–5. Lists the groups that this broker coordinates; clients ask every broker. v4: states, and
  * a filter for them (KIP-518); v5: types, and a filter for them (KIP-848).
  */
-final class ListGroupsHandler implements Handler<ListGroupsRequest> {
+final class ListGroupsHandler extends AbstractHandler<ListGroupsRequest> {
     private final GroupCoordinator coordinator;
 
     ListGroupsHandler(GroupCoordinator coordinator) {
+        super(ApiKey.LIST_GROUPS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_GROUPS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -44,7 +35,7 @@ final class ListGroupsHandler implements Handler<ListGroupsRequest> {
         var answers = coordinator.readAll(
                 shard -> new Part(shard.list(request.statesFilter(), request.typesFilter()), ErrorCode.NONE),
                 error -> new Part(List.of(), error == ErrorCode.NOT_COORDINATOR ? ErrorCode.NONE : error));
-        return GroupHandlers.inOrder(answers).thenApply(parts -> {
+        return CompletableFutures.inOrder(answers).thenApply(parts -> {
             var response = joined(parts);
             if (!context.allowsOnClusterQuietly(Operation.DESCRIBE)) {
                 response.groups()

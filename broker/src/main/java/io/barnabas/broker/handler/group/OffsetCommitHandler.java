@@ -11,10 +11,9 @@ import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.Reply;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -29,27 +28,20 @@ import io.barnabas.protocol.message.OffsetCommitResponse;
  * <p>v5: no retention time; v6: leader epochs; v7: static members; v9: member epochs of the new protocol,
  * GROUP_ID_NOT_FOUND; v10: topics by id (KIP-848). An empty group id is allowed, as in Kafka.
  */
-final class OffsetCommitHandler implements Handler<OffsetCommitRequest> {
+final class OffsetCommitHandler extends AbstractHandler<OffsetCommitRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.READ, ResourceType.GROUP, (OffsetCommitRequest request) -> request.groupId())
+            .and(Access.PER_RESOURCE);
+
     private static final short FIRST_TOPIC_ID_VERSION = 10;
 
     private final GroupCoordinator coordinator;
     private final Cluster cluster;
 
     OffsetCommitHandler(GroupCoordinator coordinator, Cluster cluster) {
+        super(ApiKey.OFFSET_COMMIT, ACCESS, Cost.PER_ENTRY, Ordering.OVERLAPPING);
         this.coordinator = coordinator;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_COMMIT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(Operation.READ, ResourceType.GROUP, (OffsetCommitRequest request) -> request.groupId())
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.OVERLAPPING);
     }
 
     @Override

@@ -8,10 +8,9 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -28,25 +27,18 @@ import io.barnabas.protocol.message.OffsetDeleteResponse.OffsetDeleteResponseTop
  * API 47 · OffsetDelete · v0 (KIP-496). While a consumer group has members, the offsets of its subscribed topics cannot
  * be deleted.
  */
-final class OffsetDeleteHandler implements Handler<OffsetDeleteRequest> {
+final class OffsetDeleteHandler extends AbstractHandler<OffsetDeleteRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.DELETE, ResourceType.GROUP, (OffsetDeleteRequest request) -> request.groupId())
+            .and(Access.PER_RESOURCE);
+
     private final GroupCoordinator coordinator;
     private final Cluster cluster;
 
     OffsetDeleteHandler(GroupCoordinator coordinator, Cluster cluster) {
+        super(ApiKey.OFFSET_DELETE, ACCESS, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_DELETE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(Operation.DELETE, ResourceType.GROUP, (OffsetDeleteRequest request) -> request.groupId())
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -13,10 +13,10 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -39,7 +39,7 @@ import io.barnabas.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopic
  * <p>v2: with topics null, all offsets are returned; an error code for the whole group; v7: requireStable (KIP-447);
  * v8: many groups (KIP-709); v10: topics by id (KIP-848). All versions are converted to the form of v8.
  */
-final class OffsetFetchHandler implements Handler<OffsetFetchRequest> {
+final class OffsetFetchHandler extends AbstractHandler<OffsetFetchRequest> {
     private static final short FIRST_GROUP_ERROR_VERSION = 2;
     private static final short FIRST_EPOCH_VERSION = 5;
     private static final short FIRST_BATCH_VERSION = 8;
@@ -50,18 +50,9 @@ final class OffsetFetchHandler implements Handler<OffsetFetchRequest> {
     private final Cluster cluster;
 
     OffsetFetchHandler(GroupCoordinator coordinator, Cluster cluster) {
+        super(ApiKey.OFFSET_FETCH, Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_FETCH;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -78,7 +69,7 @@ final class OffsetFetchHandler implements Handler<OffsetFetchRequest> {
                                     group, each -> fetchAll(context, each, request.requireStable(), first, budget))
                             : fetch(context, group, request.requireStable(), budget));
         }
-        return GroupHandlers.inOrder(answers).thenApply(groups -> response(context, groups));
+        return CompletableFutures.inOrder(answers).thenApply(groups -> response(context, groups));
     }
 
     /**

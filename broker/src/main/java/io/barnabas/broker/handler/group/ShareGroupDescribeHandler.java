@@ -11,11 +11,11 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -26,23 +26,14 @@ import io.barnabas.protocol.message.ShareGroupDescribeResponse;
 import io.barnabas.protocol.message.ShareGroupDescribeResponse.DescribedGroup;
 
 /** API 77 · ShareGroupDescribe · v1. Describes share groups with their members and assignments (KIP-932). */
-final class ShareGroupDescribeHandler implements Handler<ShareGroupDescribeRequest> {
+final class ShareGroupDescribeHandler extends AbstractHandler<ShareGroupDescribeRequest> {
     private final GroupCoordinator coordinator;
     private final Supplier<Optional<String>> whyOff;
 
     ShareGroupDescribeHandler(GroupCoordinator coordinator, Supplier<Optional<String>> whyOff) {
+        super(ApiKey.SHARE_GROUP_DESCRIBE, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.whyOff = whyOff;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_GROUP_DESCRIBE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -66,7 +57,7 @@ final class ShareGroupDescribeHandler implements Handler<ShareGroupDescribeReque
                 results.add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
             }
         }
-        return GroupHandlers.inOrder(answers).thenApply(groups -> {
+        return CompletableFutures.inOrder(answers).thenApply(groups -> {
             for (var group : groups) {
                 if (request.includeAuthorizedOperations() && group.errorCode() == ErrorCode.NONE.code()) {
                     group.authorizedOperations(AuthorizedOperations.ofGroup(context, group.groupId()));

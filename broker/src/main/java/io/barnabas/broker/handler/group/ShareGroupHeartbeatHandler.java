@@ -8,10 +8,9 @@ import java.util.function.Supplier;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -24,28 +23,20 @@ import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
  * API 76 · ShareGroupHeartbeat · v1. With this request, members of share groups join, stay alive, get their assignments
  * and leave (KIP-932).
  */
-final class ShareGroupHeartbeatHandler implements Handler<ShareGroupHeartbeatRequest> {
+final class ShareGroupHeartbeatHandler extends AbstractHandler<ShareGroupHeartbeatRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.READ, ResourceType.GROUP, (ShareGroupHeartbeatRequest request) -> request.groupId())
+            .and(Access.PER_RESOURCE);
+
     private static final int MAX_MEMBER_ID_LENGTH = 36;
 
     private final GroupCoordinator coordinator;
     private final Supplier<Optional<String>> whyOff;
 
     ShareGroupHeartbeatHandler(GroupCoordinator coordinator, Supplier<Optional<String>> whyOff) {
+        super(ApiKey.SHARE_GROUP_HEARTBEAT, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.whyOff = whyOff;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_GROUP_HEARTBEAT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                        Operation.READ, ResourceType.GROUP, (ShareGroupHeartbeatRequest request) -> request.groupId())
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

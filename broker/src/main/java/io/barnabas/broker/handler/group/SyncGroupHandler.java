@@ -5,10 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -23,24 +22,17 @@ import io.barnabas.protocol.message.SyncGroupResponse;
  * <p>v3: static members; v5: protocol type and name are mandatory and checked (KIP-559). The other members wait until
  * the leader has sent the assignments.
  */
-final class SyncGroupHandler implements Handler<SyncGroupRequest> {
+final class SyncGroupHandler extends AbstractHandler<SyncGroupRequest> {
+    private static final Access ACCESS =
+            Access.to(Operation.READ, ResourceType.GROUP, (SyncGroupRequest request) -> request.groupId());
+
     private static final short FIRST_PROTOCOL_VERSION = 5;
 
     private final GroupCoordinator coordinator;
 
     SyncGroupHandler(GroupCoordinator coordinator) {
+        super(ApiKey.SYNC_GROUP, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SYNC_GROUP;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(Operation.READ, ResourceType.GROUP, (SyncGroupRequest request) -> request.groupId());
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

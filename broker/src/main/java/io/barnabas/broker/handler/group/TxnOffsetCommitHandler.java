@@ -8,10 +8,9 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.TransactionalCommits;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -34,7 +33,14 @@ import io.barnabas.protocol.message.TxnOffsetCommitResponse.TxnOffsetCommitRespo
  * to the transaction (KIP-890); v6: topics by id, and two more error codes for members (KIP-1319). A TxnOffsetCommit is
  * handled like an OffsetCommit, but its offsets take effect when the transaction is committed.
  */
-final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequest> {
+final class TxnOffsetCommitHandler extends AbstractHandler<TxnOffsetCommitRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.WRITE,
+                    ResourceType.TRANSACTIONAL_ID,
+                    (TxnOffsetCommitRequest request) -> request.transactionalId())
+            .and(Access.to(Operation.READ, ResourceType.GROUP, (TxnOffsetCommitRequest request) -> request.groupId()))
+            .and(Access.PER_RESOURCE);
+
     private static final short FIRST_VERSION_THAT_KNOWS_LOADING = 2;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 6;
 
@@ -42,25 +48,9 @@ final class TxnOffsetCommitHandler implements Handler<TxnOffsetCommitRequest> {
     private final Cluster cluster;
 
     TxnOffsetCommitHandler(TransactionalCommits commits, Cluster cluster) {
+        super(ApiKey.TXN_OFFSET_COMMIT, ACCESS, Cost.PER_ENTRY, Ordering.OVERLAPPING);
         this.commits = commits;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.TXN_OFFSET_COMMIT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                        Operation.WRITE,
-                        ResourceType.TRANSACTIONAL_ID,
-                        (TxnOffsetCommitRequest request) -> request.transactionalId())
-                .and(Access.to(
-                        Operation.READ, ResourceType.GROUP, (TxnOffsetCommitRequest request) -> request.groupId()))
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.OVERLAPPING);
     }
 
     @Override

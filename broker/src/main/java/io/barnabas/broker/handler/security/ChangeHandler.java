@@ -3,11 +3,11 @@ package io.barnabas.broker.handler.security;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ApiException;
@@ -16,37 +16,21 @@ import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /** Handles a request that only the active controller can serve. */
-abstract class ChangeHandler<Q extends ApiMessage, R extends ApiMessage> implements Handler<Q> {
+abstract class ChangeHandler<Q extends ApiMessage, R extends ApiMessage> extends ControllerCallHandler<Q, R> {
     static final String OLD_CONTROLLER = "The active controller runs an earlier release of Barnabas, which cannot serve"
             + " this request. Send it again when all controllers have been upgraded.";
 
-    private final ApiKey api;
-    private final Access access;
-    private final ControllerCall<Q, R> controller;
-
     ChangeHandler(ApiKey api, Access access, ControllerCall<Q, R> controller) {
-        this.api = api;
-        this.access = access;
-        this.controller = controller;
+        super(api, access, Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
     }
 
     /** The response that refuses the whole request. The message is dropped if the API has no field for it. */
     abstract R refusal(RequestContext context, Q request, ErrorCode error, String message);
 
     @Override
-    public final ApiKey api() {
-        return api;
-    }
-
-    @Override
-    public final Declaration declaration() {
-        return new Declaration(access, Cost.HIGH, Ordering.ONE_AT_A_TIME);
-    }
-
-    @Override
     public CompletionStage<R> handle(RequestContext context, Q request) {
-        return controller.ask(context, request).exceptionally(failure -> {
-            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return super.handle(context, request).exceptionally(failure -> {
+            var cause = CompletableFutures.unwrap(failure);
             if (isOfOldController(cause)) {
                 return refusal(context, request, ErrorCode.UNSUPPORTED_VERSION, OLD_CONTROLLER);
             }

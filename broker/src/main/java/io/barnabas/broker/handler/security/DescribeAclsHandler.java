@@ -7,10 +7,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.AclFilter;
@@ -22,25 +21,16 @@ import io.barnabas.protocol.message.DescribeAclsResponse.AclDescription;
 import io.barnabas.protocol.message.DescribeAclsResponse.DescribeAclsResource;
 
 /** API 29 · DescribeAcls · v1–3. SECURITY_DISABLED if this node has no authorizer, as in Kafka. */
-final class DescribeAclsHandler implements Handler<DescribeAclsRequest> {
+final class DescribeAclsHandler extends AbstractHandler<DescribeAclsRequest> {
     private final Cluster cluster;
     private final boolean enforcesAcls;
 
     private record Resource(byte type, String name, byte patternType) {}
 
     DescribeAclsHandler(Cluster cluster, boolean enforcesAcls) {
+        super(ApiKey.DESCRIBE_ACLS, Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.enforcesAcls = enforcesAcls;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_ACLS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

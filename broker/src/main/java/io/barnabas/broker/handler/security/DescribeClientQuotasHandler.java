@@ -9,10 +9,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.QuotaEntity;
@@ -26,7 +25,7 @@ import io.barnabas.protocol.message.DescribeClientQuotasResponse.EntryData;
 import io.barnabas.protocol.message.DescribeClientQuotasResponse.ValueData;
 
 /** API 48 · DescribeClientQuotas · v0–1. Lists the quotas of the entities that a filter matches. */
-final class DescribeClientQuotasHandler implements Handler<DescribeClientQuotasRequest> {
+final class DescribeClientQuotasHandler extends AbstractHandler<DescribeClientQuotasRequest> {
     private static final byte EXACT = 0;
     private static final byte DEFAULT = 1;
     private static final byte SPECIFIED = 2;
@@ -35,17 +34,12 @@ final class DescribeClientQuotasHandler implements Handler<DescribeClientQuotasR
     private final Cluster cluster;
 
     DescribeClientQuotasHandler(Cluster cluster) {
+        super(
+                ApiKey.DESCRIBE_CLIENT_QUOTAS,
+                Access.cluster(Operation.DESCRIBE_CONFIGS),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_CLIENT_QUOTAS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE_CONFIGS), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

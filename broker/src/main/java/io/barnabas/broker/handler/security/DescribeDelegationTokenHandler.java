@@ -7,10 +7,9 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
@@ -28,7 +27,7 @@ import io.barnabas.protocol.metadata.DelegationTokenRecord;
  * API 41 · DescribeDelegationToken · v1–3. A client sees its own tokens, those that it may DESCRIBE, and those of users
  * on whom it has DESCRIBE_TOKENS. As in Kafka, the response contains their passwords.
  */
-final class DescribeDelegationTokenHandler implements Handler<DescribeDelegationTokenRequest> {
+final class DescribeDelegationTokenHandler extends AbstractHandler<DescribeDelegationTokenRequest> {
     private static final short FIRST_VERSION_WITH_REQUESTER = 3;
 
     private final Cluster cluster;
@@ -36,18 +35,9 @@ final class DescribeDelegationTokenHandler implements Handler<DescribeDelegation
 
     /** @param secret null if tokens are turned off */
     DescribeDelegationTokenHandler(Cluster cluster, TokenSecret secret) {
+        super(ApiKey.DESCRIBE_DELEGATION_TOKEN, Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.secret = secret;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_DELEGATION_TOKEN;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

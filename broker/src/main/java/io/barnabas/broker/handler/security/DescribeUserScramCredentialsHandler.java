@@ -6,10 +6,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.ScramImage;
@@ -21,21 +20,16 @@ import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse.Credent
 import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult;
 
 /** API 50 · DescribeUserScramCredentials · v0. Shows mechanisms and iterations, but neither salts nor keys. */
-final class DescribeUserScramCredentialsHandler implements Handler<DescribeUserScramCredentialsRequest> {
+final class DescribeUserScramCredentialsHandler extends AbstractHandler<DescribeUserScramCredentialsRequest> {
     private final Cluster cluster;
 
     DescribeUserScramCredentialsHandler(Cluster cluster) {
+        super(
+                ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS,
+                Access.cluster(Operation.DESCRIBE),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -3,10 +3,9 @@ package io.barnabas.broker.handler.security;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
@@ -20,21 +19,12 @@ import io.barnabas.protocol.message.SaslHandshakeResponse;
  * API 17 · SaslHandshake · v0–1. Only requests that begin no login get here, so the answer is ILLEGAL_SASL_STATE: the
  * listener has no SASL, which the log tells the operator, or the client may not log in again now.
  */
-final class SaslHandshakeHandler implements Handler<SaslHandshakeRequest> {
+final class SaslHandshakeHandler extends AbstractHandler<SaslHandshakeRequest> {
     private final UnsupportedLog unsupported;
 
     SaslHandshakeHandler(UnsupportedLog unsupported) {
+        super(ApiKey.SASL_HANDSHAKE, Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.unsupported = unsupported;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SASL_HANDSHAKE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.FOR_ALL, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.session.ShareSessions;
@@ -28,21 +27,12 @@ import io.barnabas.protocol.message.ShareAcknowledgeResponse.ShareAcknowledgeTop
  *
  * <p>v2 can renew locks (KIP-1222). An acknowledgement is confirmed once the share coordinator has committed it.
  */
-public final class ShareAcknowledgeHandler implements Handler<ShareAcknowledgeRequest> {
+public final class ShareAcknowledgeHandler extends AbstractHandler<ShareAcknowledgeRequest> {
     private final ShareRequests requests;
 
     public ShareAcknowledgeHandler(ShareRequests requests) {
+        super(ApiKey.SHARE_ACKNOWLEDGE, Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
         this.requests = requests;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_ACKNOWLEDGE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.partition.Delivery;
@@ -29,7 +28,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  * <p>v2 can limit the records exactly (KIP-1206) and renew locks (KIP-1222). As in Kafka, the leader checks neither
  * that the member belongs to the group, nor that the partitions are assigned to it.
  */
-public final class ShareFetchHandler implements Handler<ShareFetchRequest> {
+public final class ShareFetchHandler extends AbstractHandler<ShareFetchRequest> {
     /** A refusal for lack of room is held back, so that the client does not spin; but not for days. */
     private static final int MAX_REFUSAL_DELAY_MS = 30_000;
 
@@ -42,18 +41,9 @@ public final class ShareFetchHandler implements Handler<ShareFetchRequest> {
      * @param maxBytes {@code fetch.max.bytes}: the largest response, unless its first batch alone is larger
      */
     public ShareFetchHandler(ShareRequests requests, int maxBytes) {
+        super(ApiKey.SHARE_FETCH, Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
         this.requests = requests;
         this.maxBytes = maxBytes;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.SHARE_FETCH;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.share.StateAnswer;
 import io.barnabas.broker.coordinator.share.StateCall;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.state.ShareCoordinator;
@@ -23,12 +23,12 @@ import io.barnabas.protocol.wire.ApiMessage;
  * Passes each partition of a request to the share coordinator. The response has one result for each, in the order of
  * the request; other brokers rely on that.
  */
-abstract class StateHandler<Q extends ApiMessage> implements Handler<Q> {
-    private final ApiKey api;
+abstract class StateHandler<Q extends ApiMessage> extends AbstractHandler<Q> {
     private final ShareCoordinator coordinator;
 
     StateHandler(ApiKey api, ShareCoordinator coordinator) {
-        this.api = api;
+        // Requests overlap, because one connection carries those of all groups, and each waits for a commit.
+        super(api, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.OVERLAPPING);
         this.coordinator = coordinator;
     }
 
@@ -43,27 +43,12 @@ abstract class StateHandler<Q extends ApiMessage> implements Handler<Q> {
     abstract ApiMessage response(Q request, Supplier<StateAnswer> answers);
 
     @Override
-    public final ApiKey api() {
-        return api;
-    }
-
-    /** Requests overlap, because one connection carries those of all groups, and each waits for a commit. */
-    @Override
-    public final Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.OVERLAPPING);
-    }
-
-    @Override
     public final CompletionStage<ApiMessage> handle(RequestContext context, Q request) {
         if (isIgnored(request)) {
             return CompletableFuture.completedFuture(emptyResponse());
         }
         var answers = calls(request).stream().map(coordinator::ask).toList();
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> {
-                    var each = answers.iterator();
-                    return response(request, () -> each.next().join());
-                });
+        return CompletableFutures.inOrder(answers).thenApply(all -> response(request, all.iterator()::next));
     }
 
     @Override

@@ -10,12 +10,11 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
-import io.barnabas.broker.handler.group.GroupHandlers;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -31,23 +30,14 @@ import io.barnabas.protocol.message.StreamsGroupDescribeResponse.TopicInfo;
  * API 89 · StreamsGroupDescribe · v0–1. Describes streams groups with their topology, members and tasks (KIP-1071). v1:
  * the assignor, and the stored description of the topology.
  */
-final class StreamsGroupDescribeHandler implements Handler<StreamsGroupDescribeRequest> {
+final class StreamsGroupDescribeHandler extends AbstractHandler<StreamsGroupDescribeRequest> {
     private final GroupCoordinator coordinator;
     private final StreamsGroups streams;
 
     StreamsGroupDescribeHandler(GroupCoordinator coordinator, StreamsGroups streams) {
+        super(ApiKey.STREAMS_GROUP_DESCRIBE, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.streams = streams;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.STREAMS_GROUP_DESCRIBE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -71,7 +61,7 @@ final class StreamsGroupDescribeHandler implements Handler<StreamsGroupDescribeR
                 response.groups().add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
             }
         }
-        return GroupHandlers.inOrder(answers).thenApply(groups -> {
+        return CompletableFutures.inOrder(answers).thenApply(groups -> {
             response.groups().addAll(groups);
             return response;
         });

@@ -15,10 +15,9 @@ import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.coordinator.group.streams.topology.Status;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.handler.group.GroupHandlers;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -36,7 +35,11 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
  * stay alive, get their tasks and leave (KIP-1071). v1: a reminder of missing client tags; the request for a description
  * of the topology.
  */
-final class StreamsGroupHeartbeatHandler implements Handler<StreamsGroupHeartbeatRequest> {
+final class StreamsGroupHeartbeatHandler extends AbstractHandler<StreamsGroupHeartbeatRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.READ, ResourceType.GROUP, (StreamsGroupHeartbeatRequest request) -> request.groupId())
+            .and(Access.PER_RESOURCE);
+
     private final GroupCoordinator coordinator;
     private final StreamsGroups streams;
     private final Cluster cluster;
@@ -44,23 +47,11 @@ final class StreamsGroupHeartbeatHandler implements Handler<StreamsGroupHeartbea
 
     StreamsGroupHeartbeatHandler(
             GroupCoordinator coordinator, StreamsGroups streams, Cluster cluster, TopologyTopics topics) {
+        super(ApiKey.STREAMS_GROUP_HEARTBEAT, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.streams = streams;
         this.cluster = cluster;
         this.topics = topics;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.STREAMS_GROUP_HEARTBEAT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                        Operation.READ, ResourceType.GROUP, (StreamsGroupHeartbeatRequest request) -> request.groupId())
-                .and(Access.PER_RESOURCE);
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

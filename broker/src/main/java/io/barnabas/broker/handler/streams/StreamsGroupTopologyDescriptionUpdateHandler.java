@@ -6,10 +6,9 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -24,27 +23,19 @@ import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRespons
  * its topology (KIP-1331), which StreamsGroupDescribe then returns.
  */
 final class StreamsGroupTopologyDescriptionUpdateHandler
-        implements Handler<StreamsGroupTopologyDescriptionUpdateRequest> {
+        extends AbstractHandler<StreamsGroupTopologyDescriptionUpdateRequest> {
+    private static final Access ACCESS = Access.to(
+            Operation.READ,
+            ResourceType.GROUP,
+            (StreamsGroupTopologyDescriptionUpdateRequest request) -> request.groupId());
+
     private final GroupCoordinator coordinator;
     private final StreamsGroups streams;
 
     StreamsGroupTopologyDescriptionUpdateHandler(GroupCoordinator coordinator, StreamsGroups streams) {
+        super(ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.streams = streams;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                Operation.READ,
-                ResourceType.GROUP,
-                (StreamsGroupTopologyDescriptionUpdateRequest request) -> request.groupId());
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -4,11 +4,10 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -19,21 +18,12 @@ import io.barnabas.protocol.message.CreatePartitionsResponse;
 import io.barnabas.protocol.message.CreatePartitionsResponse.CreatePartitionsTopicResult;
 
 /** API 37 · CreatePartitions · v0–3. The response has one result for each topic in the request. */
-public final class CreatePartitionsHandler implements Handler<CreatePartitionsRequest> {
+public final class CreatePartitionsHandler extends AbstractHandler<CreatePartitionsRequest> {
     private final ControllerCall<CreatePartitionsRequest, CreatePartitionsResponse> controller;
 
     public CreatePartitionsHandler(ControllerCall<CreatePartitionsRequest, CreatePartitionsResponse> controller) {
+        super(ApiKey.CREATE_PARTITIONS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_PARTITIONS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

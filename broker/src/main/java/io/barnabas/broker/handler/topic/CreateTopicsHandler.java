@@ -4,11 +4,10 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -22,23 +21,14 @@ import io.barnabas.protocol.message.CreateTopicsResponse.CreatableTopicResult;
  * API 19 · CreateTopics · v2–7. v4: the number of partitions and the replication factor may be -1 for the defaults; v5:
  * the response contains both, and the configs; v7: also the topic id.
  */
-public final class CreateTopicsHandler implements Handler<CreateTopicsRequest> {
+public final class CreateTopicsHandler extends AbstractHandler<CreateTopicsRequest> {
     private static final short FIRST_VERSION_WITH_CONFIGS = 5;
 
     private final ControllerCall<CreateTopicsRequest, CreateTopicsResponse> controller;
 
     public CreateTopicsHandler(ControllerCall<CreateTopicsRequest, CreateTopicsResponse> controller) {
+        super(ApiKey.CREATE_TOPICS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.CREATE_TOPICS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -8,11 +8,10 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -24,7 +23,7 @@ import io.barnabas.protocol.message.DeleteTopicsResponse;
 import io.barnabas.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
 
 /** API 20 · DeleteTopics · v1–6. v6: topics by id. With {@code delete.topic.enable=false}, all requests are refused. */
-public final class DeleteTopicsHandler implements Handler<DeleteTopicsRequest> {
+public final class DeleteTopicsHandler extends AbstractHandler<DeleteTopicsRequest> {
     private final ControllerCall<DeleteTopicsRequest, DeleteTopicsResponse> controller;
     private final Cluster cluster;
     private final boolean enabled;
@@ -32,19 +31,10 @@ public final class DeleteTopicsHandler implements Handler<DeleteTopicsRequest> {
     /** @param enabled {@code delete.topic.enable} */
     public DeleteTopicsHandler(
             ControllerCall<DeleteTopicsRequest, DeleteTopicsResponse> controller, Cluster cluster, boolean enabled) {
+        super(ApiKey.DELETE_TOPICS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.controller = controller;
         this.cluster = cluster;
         this.enabled = enabled;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_TOPICS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

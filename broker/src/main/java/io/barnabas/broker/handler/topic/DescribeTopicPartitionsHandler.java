@@ -7,11 +7,10 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -28,7 +27,7 @@ import io.barnabas.protocol.message.DescribeTopicPartitionsResponse.DescribeTopi
  * cursor. The client and {@code max.request.partition.size.limit} limit the number of partitions. If more remain, the
  * next cursor points to the first of them.
  */
-public final class DescribeTopicPartitionsHandler implements Handler<DescribeTopicPartitionsRequest> {
+public final class DescribeTopicPartitionsHandler extends AbstractHandler<DescribeTopicPartitionsRequest> {
     private static final short NEWEST_METADATA = 13;
 
     private final Cluster cluster;
@@ -36,18 +35,9 @@ public final class DescribeTopicPartitionsHandler implements Handler<DescribeTop
 
     /** @param maxPartitions {@code max.request.partition.size.limit} */
     public DescribeTopicPartitionsHandler(Cluster cluster, int maxPartitions) {
+        super(ApiKey.DESCRIBE_TOPIC_PARTITIONS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.maxPartitions = maxPartitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TOPIC_PARTITIONS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

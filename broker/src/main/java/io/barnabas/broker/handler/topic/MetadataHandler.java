@@ -10,11 +10,10 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.AuthorizedOperations;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -44,7 +43,7 @@ import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
  *
  * The response contains the endpoints of the listener on which the request arrived.
  */
-public final class MetadataHandler implements Handler<MetadataRequest> {
+public final class MetadataHandler extends AbstractHandler<MetadataRequest> {
     private static final short FIRST_TOPIC_ID_VERSION = 12;
     private static final long CREATION_WAIT_MS = 500;
 
@@ -53,19 +52,10 @@ public final class MetadataHandler implements Handler<MetadataRequest> {
     private final Timer timer;
 
     public MetadataHandler(Cluster cluster, AutoTopics autoTopics, Timer timer) {
+        super(ApiKey.METADATA, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.autoTopics = autoTopics;
         this.timer = timer;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.METADATA;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -7,10 +7,9 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.PartitionLists;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -28,31 +27,22 @@ import io.barnabas.protocol.message.ApiKey;
  *
  * <p>v2: PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH.
  */
-final class AddOffsetsToTxnHandler implements Handler<AddOffsetsToTxnRequest> {
+final class AddOffsetsToTxnHandler extends AbstractHandler<AddOffsetsToTxnRequest> {
+    private static final Access ACCESS = Access.to(
+                    Operation.WRITE,
+                    ResourceType.TRANSACTIONAL_ID,
+                    (AddOffsetsToTxnRequest request) -> request.transactionalId())
+            .and(Access.to(Operation.READ, ResourceType.GROUP, (AddOffsetsToTxnRequest request) -> request.groupId()));
+
     private static final short FIRST_VERSION_WITH_FENCED = 2;
 
     private final TransactionCoordinator coordinator;
     private final GroupCoordinator groups;
 
     AddOffsetsToTxnHandler(TransactionCoordinator coordinator, GroupCoordinator groups) {
+        super(ApiKey.ADD_OFFSETS_TO_TXN, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.groups = groups;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ADD_OFFSETS_TO_TXN;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                        Operation.WRITE,
-                        ResourceType.TRANSACTIONAL_ID,
-                        (AddOffsetsToTxnRequest request) -> request.transactionalId())
-                .and(Access.to(
-                        Operation.READ, ResourceType.GROUP, (AddOffsetsToTxnRequest request) -> request.groupId()));
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -12,10 +12,10 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.transaction.PartitionLists;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -40,7 +40,7 @@ import io.barnabas.protocol.message.ApiKey;
  *
  * <p>If one partition cannot be added, none is: the others get OPERATION_NOT_ATTEMPTED.
  */
-final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToTxnRequest> {
+final class AddPartitionsToTxnHandler extends AbstractHandler<AddPartitionsToTxnRequest> {
     private static final short FIRST_VERSION_WITH_FENCED = 2;
     private static final short FIRST_BROKER_VERSION = 4;
     private static final short FIRST_VERSION_THAT_RAISES_THE_EPOCH = 5;
@@ -49,18 +49,9 @@ final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToTxnReque
     private final Cluster cluster;
 
     AddPartitionsToTxnHandler(TransactionCoordinator coordinator, Cluster cluster) {
+        super(ApiKey.ADD_PARTITIONS_TO_TXN, Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ADD_PARTITIONS_TO_TXN;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     /**
@@ -84,13 +75,12 @@ final class AddPartitionsToTxnHandler implements Handler<AddPartitionsToTxnReque
         }
         var answers = new ArrayList<CompletableFuture<AddPartitionsToTxnResponse>>();
         request.transactions().forEach(transaction -> answers.add(add(context, transaction)));
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> {
-                    var all = new AddPartitionsToTxnResponse();
-                    answers.forEach(answer ->
-                            all.resultsByTransaction().addAll(answer.join().resultsByTransaction()));
-                    return all;
-                });
+        return CompletableFutures.allOf(answers).thenApply(done -> {
+            var all = new AddPartitionsToTxnResponse();
+            answers.forEach(
+                    answer -> all.resultsByTransaction().addAll(answer.join().resultsByTransaction()));
+            return all;
+        });
     }
 
     private static AddPartitionsToTxnTransaction ofClient(AddPartitionsToTxnRequest request) {

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -24,21 +24,12 @@ import io.barnabas.protocol.message.DescribeTransactionsResponse.TransactionStat
  * API 65 · DescribeTransactions · v0 (KIP-664). While a transaction ends, the response has the partitions that still need
  * their marker.
  */
-final class DescribeTransactionsHandler implements Handler<DescribeTransactionsRequest> {
+final class DescribeTransactionsHandler extends AbstractHandler<DescribeTransactionsRequest> {
     private final TransactionCoordinator coordinator;
 
     DescribeTransactionsHandler(TransactionCoordinator coordinator) {
+        super(ApiKey.DESCRIBE_TRANSACTIONS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_TRANSACTIONS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -50,12 +41,7 @@ final class DescribeTransactionsHandler implements Handler<DescribeTransactionsR
         for (String id : request.transactionalIds()) {
             answers.add(described.computeIfAbsent(id, each -> describe(context, each)));
         }
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> {
-                    var response = new DescribeTransactionsResponse();
-                    answers.forEach(answer -> response.transactionStates().add(answer.join()));
-                    return response;
-                });
+        return CompletableFutures.inOrder(answers).thenApply(new DescribeTransactionsResponse()::transactionStates);
     }
 
     private CompletableFuture<TransactionState> describe(RequestContext context, String id) {

@@ -5,10 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -24,26 +23,18 @@ import io.barnabas.protocol.message.EndTxnResponse;
  * <p>v2: PRODUCER_FENCED instead of INVALID_PRODUCER_EPOCH. v5: the producer gets a new epoch for the next transaction
  * (KIP-890).
  */
-final class EndTxnHandler implements Handler<EndTxnRequest> {
+final class EndTxnHandler extends AbstractHandler<EndTxnRequest> {
+    private static final Access ACCESS = Access.to(
+            Operation.WRITE, ResourceType.TRANSACTIONAL_ID, (EndTxnRequest request) -> request.transactionalId());
+
     private static final short FIRST_VERSION_WITH_FENCED = 2;
     private static final short FIRST_VERSION_THAT_RAISES_THE_EPOCH = 5;
 
     private final TransactionCoordinator coordinator;
 
     EndTxnHandler(TransactionCoordinator coordinator) {
+        super(ApiKey.END_TXN, ACCESS, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.END_TXN;
-    }
-
-    @Override
-    public Declaration declaration() {
-        var access = Access.to(
-                Operation.WRITE, ResourceType.TRANSACTIONAL_ID, (EndTxnRequest request) -> request.transactionalId());
-        return new Declaration(access, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -6,10 +6,9 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.channel.ProducerIds;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -28,7 +27,7 @@ import io.barnabas.protocol.record.RecordBatch;
  * <p>v3: a producer can send its current epoch to get the next one (KIP-360). Below v4, PRODUCER_FENCED becomes
  * INVALID_PRODUCER_EPOCH. v6 (two-phase commit, KIP-939) is unstable in Apache Kafka, and is not supported.
  */
-final class InitProducerIdHandler implements Handler<InitProducerIdRequest> {
+final class InitProducerIdHandler extends AbstractHandler<InitProducerIdRequest> {
     private static final short HIGHEST_STABLE_VERSION = 5;
     private static final short FIRST_VERSION_WITH_FENCED = 4;
 
@@ -38,19 +37,10 @@ final class InitProducerIdHandler implements Handler<InitProducerIdRequest> {
 
     /** @param maxTimeoutMs {@code transaction.max.timeout.ms} */
     InitProducerIdHandler(ProducerIds producerIds, TransactionCoordinator coordinator, int maxTimeoutMs) {
+        super(ApiKey.INIT_PRODUCER_ID, Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.producerIds = producerIds;
         this.coordinator = coordinator;
         this.maxTimeoutMs = maxTimeoutMs;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.INIT_PRODUCER_ID;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

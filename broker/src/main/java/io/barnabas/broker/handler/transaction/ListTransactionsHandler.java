@@ -5,20 +5,19 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.TransactionFilter;
 import io.barnabas.broker.coordinator.transaction.TransactionState;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.pattern.BoundedPattern;
 import io.barnabas.broker.pattern.MatchBudget;
 import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.pattern.RefusedPatternException;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -36,25 +35,16 @@ import io.barnabas.storage.runtime.Clock;
  * <p>v1: only transactions that are open for longer than some time (KIP-994). v2: only ids that match a regular
  * expression (KIP-1152).
  */
-final class ListTransactionsHandler implements Handler<ListTransactionsRequest> {
+final class ListTransactionsHandler extends AbstractHandler<ListTransactionsRequest> {
     private final TransactionCoordinator coordinator;
     private final PatternQueue patterns;
     private final Clock clock;
 
     ListTransactionsHandler(TransactionCoordinator coordinator, PatternQueue patterns, Clock clock) {
+        super(ApiKey.LIST_TRANSACTIONS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.patterns = patterns;
         this.clock = clock;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_TRANSACTIONS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
@@ -100,22 +90,21 @@ final class ListTransactionsHandler implements Handler<ListTransactionsRequest> 
         // Null stands for a shard that does not know its ids yet.
         var lists = coordinator.readAll(
                 shard -> shard.list(filter, nowMs), error -> (List<ListTransactionsResponse.TransactionState>) null);
-        return CompletableFuture.allOf(lists.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> {
-                    var response = new ListTransactionsResponse();
-                    for (var list : lists) {
-                        if (list.join() == null) {
-                            return failure(context, request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
-                        }
-                        for (var id : list.join()) {
-                            if (context.allowsQuietly(
-                                    Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id.transactionalId())) {
-                                response.transactionStates().add(id);
-                            }
-                        }
+        return CompletableFutures.allOf(lists).thenApply(done -> {
+            var response = new ListTransactionsResponse();
+            for (var list : lists) {
+                if (list.join() == null) {
+                    return failure(context, request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+                }
+                for (var id : list.join()) {
+                    if (context.allowsQuietly(
+                            Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id.transactionalId())) {
+                        response.transactionStates().add(id);
                     }
-                    return response.unknownStateFilters(List.copyOf(unknownStates));
-                });
+                }
+            }
+            return response.unknownStateFilters(List.copyOf(unknownStates));
+        });
     }
 
     @Override

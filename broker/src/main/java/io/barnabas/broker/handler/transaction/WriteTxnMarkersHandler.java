@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.job.CompletableFutures;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.transactions.MarkerWriter;
@@ -33,22 +33,16 @@ import io.barnabas.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerTop
  * <p>v2: the transaction version (KIP-1228). The response has one entry for each producer, even if the request has
  * several markers for it.
  */
-final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequest> {
+final class WriteTxnMarkersHandler extends AbstractHandler<WriteTxnMarkersRequest> {
     private final MarkerWriter markers;
 
     WriteTxnMarkersHandler(MarkerWriter markers) {
+        super(
+                ApiKey.WRITE_TXN_MARKERS,
+                Access.cluster(Operation.ALTER, Operation.CLUSTER_ACTION),
+                Cost.PER_ENTRY,
+                Ordering.OVERLAPPING);
         this.markers = markers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.WRITE_TXN_MARKERS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(
-                Access.cluster(Operation.ALTER, Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.OVERLAPPING);
     }
 
     @Override
@@ -65,15 +59,14 @@ final class WriteTxnMarkersHandler implements Handler<WriteTxnMarkersRequest> {
                             partitions(marker))
                     .toCompletableFuture());
         }
-        return CompletableFuture.allOf(written.toArray(CompletableFuture[]::new))
-                .thenApply(done -> {
-                    var errors = new LinkedHashMap<Long, Map<TopicPartition, ErrorCode>>();
-                    for (int i = 0; i < written.size(); i++) {
-                        errors.computeIfAbsent(request.markers().get(i).producerId(), id -> new LinkedHashMap<>())
-                                .putAll(written.get(i).join());
-                    }
-                    return response(errors);
-                });
+        return CompletableFutures.allOf(written).thenApply(done -> {
+            var errors = new LinkedHashMap<Long, Map<TopicPartition, ErrorCode>>();
+            for (int i = 0; i < written.size(); i++) {
+                errors.computeIfAbsent(request.markers().get(i).producerId(), id -> new LinkedHashMap<>())
+                        .putAll(written.get(i).join());
+            }
+            return response(errors);
+        });
     }
 
     private static List<TopicPartition> partitions(WritableTxnMarker marker) {

@@ -2,12 +2,12 @@ package io.barnabas.broker.network.peer;
 
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.RefusalException;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lifelines.Connector;
 import io.barnabas.broker.peer.Lifelines.Lifeline;
 import io.netty.util.concurrent.Ticker;
@@ -43,7 +43,7 @@ final class GuestConnector implements Connector {
             return CompletableFuture.failedFuture(refused.why());
         }
         return dialer.connect(nodeId, address).whenComplete((line, failure) -> {
-            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            var cause = CompletableFutures.unwrap(failure);
             if (cause instanceof RefusalException refusal) {
                 refused(nodeId, address, refusal);
             }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;
@@ -59,8 +60,7 @@ public final class LatestOffsets {
         }
         var answers = new ArrayList<CompletableFuture<?>>();
         byLeader.forEach((leader, topics) -> answers.add(ask(leader, topics.values(), found)));
-        return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .handle((done, unreachable) -> found);
+        return CompletableFutures.allOf(answers).handle((done, unreachable) -> found);
     }
 
     private Latest local(TopicPartition name) {

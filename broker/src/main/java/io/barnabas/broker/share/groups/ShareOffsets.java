@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -50,7 +51,7 @@ public final class ShareOffsets {
             }
         }
         // The state is read first, so that it cannot be ahead of the high watermark.
-        return CompletableFuture.allOf(summaries.values().toArray(new CompletableFuture<?>[0]))
+        return CompletableFutures.allOf(summaries.values())
                 .thenCompose(done -> latest.of(entries.stream()
                         .filter(entry -> hasLag(entry.summary().join()))
                         .map(Entry::name)

@@ -11,6 +11,7 @@ import io.barnabas.broker.coordinator.group.share.StateWork;
 import io.barnabas.broker.coordinator.group.share.StateWork.Failure;
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.protocol.ErrorCode;
 import org.slf4j.Logger;
@@ -33,8 +34,7 @@ public final class StateCalls {
         var results = work.calls().stream()
                 .map(call -> make(call).toCompletableFuture())
                 .toList();
-        var unused = CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]))
-                .thenRun(() -> report(work, results));
+        var unused = CompletableFutures.allOf(results).thenRun(() -> report(work, results));
     }
 
     private CompletionStage<Optional<Failure>> make(StateWork.Call call) {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
@@ -122,10 +121,6 @@ public final class LetterWriter implements DeadLetters {
         readers.execute(next);
     }
 
-    private long steadyMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
-    }
-
     /** The work for one call of {@link #write}. One step follows the other, on changing threads. */
     private final class Delivery {
         private static final long NOT_FAILING = Long.MIN_VALUE;
@@ -200,7 +195,7 @@ public final class LetterWriter implements DeadLetters {
         }
 
         private void failed(String why, boolean mayPass) {
-            long nowMs = steadyMs();
+            long nowMs = clock.steadyMs();
             if (failingSinceMs == NOT_FAILING) {
                 failingSinceMs = nowMs;
             }

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.barnabas.broker.controlplane.Cluster;
@@ -113,16 +112,12 @@ public final class ClusterShareStates implements ShareStates {
         return attempts.result;
     }
 
-    private long steadyMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
-    }
-
     /** The attempts of one call, one after the other. */
     private final class Attempts<R> {
         private final StateCall call;
         private final Function<StateAnswer, R> toResult;
         private final CompletableFuture<R> result = new CompletableFuture<>();
-        private final long beganMs = steadyMs();
+        private final long beganMs = clock.steadyMs();
 
         Attempts(StateCall call, Function<StateAnswer, R> toResult) {
             this.call = call;
@@ -162,7 +157,7 @@ public final class ClusterShareStates implements ShareStates {
                 result.complete(toResult.apply(answer));
                 return;
             }
-            long nowMs = steadyMs();
+            long nowMs = clock.steadyMs();
             long waitedMs = nowMs - beganMs;
             if (waitedMs < PATIENCE_MS) {
                 // The pause adds at most a quarter to the time that the coordinator needs.

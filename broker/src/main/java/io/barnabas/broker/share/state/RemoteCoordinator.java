@@ -6,13 +6,13 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.coordinator.share.StateAnswer;
 import io.barnabas.broker.coordinator.share.StateCall;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.peer.Peers;
@@ -118,7 +118,7 @@ final class RemoteCoordinator {
     }
 
     private static boolean mayStillArrive(Throwable failure) {
-        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        var cause = CompletableFutures.unwrap(failure);
         return cause instanceof PeerException lost && lost.mayHaveArrived();
     }
 

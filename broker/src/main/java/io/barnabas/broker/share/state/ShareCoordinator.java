@@ -6,7 +6,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.config.BrokerConfig;
@@ -96,7 +95,7 @@ public final class ShareCoordinator {
                 partitions,
                 readers,
                 timer,
-                () -> new Moment(clock.nowMs(), TimeUnit.NANOSECONDS.toMillis(clock.nanoTime())),
+                () -> new Moment(clock.nowMs(), clock.steadyMs()),
                 commitMs,
                 new Pruner());
     }
