@@ -15,6 +15,7 @@ import io.barnabas.protocol.ErrorCode;
  * @param partitionEpoch increases with each change of the partition, so the state with the higher epoch is newer
  * @param mode who may add records in this epoch
  * @param firstEpoch the first leader epoch in this cluster. Batches with a lower one were copied from another cluster
+ * @param pending what the controller is about to change
  */
 public record Leadership(
         int leaderId,
@@ -24,18 +25,37 @@ public record Leadership(
         List<Integer> isr,
         int partitionEpoch,
         WriteMode mode,
-        int firstEpoch) {
+        int firstEpoch,
+        PendingChange pending) {
     public static final Leadership NONE = new Leadership(-1, -1, false, List.of(), List.of(), -1);
+
+    /** @param reassigning whether a reassignment is under way */
+    public record PendingChange(boolean reassigning) {
+        static final PendingChange NONE = new PendingChange(false);
+    }
 
     /** The leadership of a partition that no mirror knows. */
     public Leadership(
             int leaderId, int epoch, boolean local, List<Integer> replicas, List<Integer> isr, int partitionEpoch) {
-        this(leaderId, epoch, local, replicas, isr, partitionEpoch, WriteMode.WRITABLE, 0);
+        this(leaderId, epoch, local, replicas, isr, partitionEpoch, WriteMode.WRITABLE, 0, PendingChange.NONE);
     }
 
     /** This leadership for a partition that is or was copied from another cluster. */
     public Leadership ofCopy(WriteMode newMode, int newFirstEpoch) {
-        return new Leadership(leaderId, epoch, local, replicas, isr, partitionEpoch, newMode, newFirstEpoch);
+        return new Leadership(leaderId, epoch, local, replicas, isr, partitionEpoch, newMode, newFirstEpoch, pending);
+    }
+
+    public Leadership with(PendingChange change) {
+        return new Leadership(
+                leaderId,
+                epoch,
+                local,
+                replicas,
+                isr,
+                partitionEpoch,
+                mode,
+                firstEpoch,
+                change.equals(PendingChange.NONE) ? PendingChange.NONE : change);
     }
 
     /** The leadership of a partition whose leader has the only replica. */

@@ -283,7 +283,8 @@ final class Leading {
         }
         if (isr == null) {
             known.refused(partitionEpoch);
-        } else {
+        } else if (!partition.leadership().pending().reassigning()) {
+            // During a reassignment, the effective min.insync.replicas changes with the ISR. The metadata brings both.
             known.update(partition.leadership().replicas(), isr, partitionEpoch);
         }
         reviewFollowers();
@@ -387,6 +388,10 @@ final class Leading {
             writing.touch();
         }
         completeDeletions();
+        if (before.pending().reassigning()) {
+            // Another replica may have caught up while a change of the ISR waited for the metadata.
+            reviewFollowers();
+        }
     }
 
     private void takeFollowers(Leadership next, boolean newLeaderEpoch) {

@@ -212,14 +212,13 @@ final class ReplicatedPartition implements AutoCloseable {
         node.partitions.createOrUpdate(
                 ID,
                 new Leadership(
-                        state.leaderId(),
-                        state.epoch(),
-                        state.leaderId() == node.id,
-                        state.replicas(),
-                        state.isr(),
-                        state.partitionEpoch(),
-                        mode,
-                        firstEpoch),
+                                state.leaderId(),
+                                state.epoch(),
+                                state.leaderId() == node.id,
+                                state.replicas(),
+                                state.isr(),
+                                state.partitionEpoch())
+                        .ofCopy(mode, firstEpoch),
                 config,
                 minInsyncReplicas);
     }

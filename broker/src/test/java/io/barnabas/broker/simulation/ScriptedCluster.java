@@ -158,6 +158,13 @@ final class ScriptedCluster implements AutoCloseable {
     /** Reassigns the partition, and waits until only these replicas are left and in sync. */
     void reassign(Integer... replicas) {
         var wanted = List.of(replicas);
+        beginReassignment(wanted);
+        await("the reassignment has ended", () -> partition().replicas().equals(wanted));
+        awaitAllInSync();
+    }
+
+    /** @param wanted null to cancel the reassignment */
+    void beginReassignment(List<Integer> wanted) {
         var topic = new AlterPartitionReassignmentsRequest.ReassignableTopic()
                 .name(TOPIC)
                 .partitions(List.of(new AlterPartitionReassignmentsRequest.ReassignablePartition().replicas(wanted)));
@@ -167,8 +174,6 @@ final class ScriptedCluster implements AutoCloseable {
         if (response.errorCode() != ErrorCode.NONE.code()) {
             throw new AssertionError(response.errorMessage());
         }
-        await("the reassignment has ended", () -> partition().replicas().equals(wanted));
-        awaitAllInSync();
     }
 
     Uuid topicId() {

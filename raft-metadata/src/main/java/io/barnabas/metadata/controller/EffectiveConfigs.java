@@ -27,13 +27,13 @@ final class EffectiveConfigs {
     }
 
     /**
-     * The effective min.insync.replicas, but at most the partition's number of replicas. Its leader must use the same
-     * number, and the partitions of a topic may have different numbers of replicas.
+     * The effective min.insync.replicas, but at most {@link PartitionImage#establishedReplicas} with this ISR. The
+     * leader must not use a lower number, and the partitions of a topic may have different numbers of replicas.
      */
-    int minInsyncReplicas(MetadataImage image, TopicImage topic, PartitionImage partition) {
+    int minInsyncReplicas(MetadataImage image, TopicImage topic, PartitionImage partition, List<Integer> isr) {
         return Math.min(
                 value(image, topic, MIN_INSYNC_REPLICAS, EffectiveConfigs::positive),
-                partition.replicas().size());
+                partition.establishedReplicas(isr));
     }
 
     /** Starts to count what a request adds to the heaps of the nodes. */

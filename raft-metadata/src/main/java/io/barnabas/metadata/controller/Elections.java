@@ -155,7 +155,7 @@ final class Elections {
             } else if (elr.contains(leader)) {
                 isr = List.of(leader);
                 // min.insync.replicas may be lower now. If the new leader commits records alone, the others lack them.
-                elr = configs.minInsyncReplicas(image, topic, partition) > 1 ? without(elr, leader) : List.of();
+                elr = configs.minInsyncReplicas(image, topic, partition, isr) > 1 ? without(elr, leader) : List.of();
             }
             if (tracksElr) {
                 rememberLastLeader(partition, leader, change);
@@ -186,7 +186,7 @@ final class Elections {
      * than min.insync.replicas.
      */
     private List<Integer> eligible(TopicImage topic, PartitionImage partition, List<Integer> isr) {
-        if (isr.size() >= configs.minInsyncReplicas(image, topic, partition)) {
+        if (isr.size() >= configs.minInsyncReplicas(image, topic, partition, isr)) {
             return List.of();
         }
         // Clients see the order of a HashSet, as in Apache Kafka.

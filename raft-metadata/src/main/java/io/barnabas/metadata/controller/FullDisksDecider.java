@@ -65,7 +65,8 @@ final class FullDisksDecider {
         }
         boolean leads = partition.leader() == broker;
         int next = leads ? successor(image, partition, broker) : partition.leader();
-        boolean leaves = isFull && partition.isr().size() > configs.minInsyncReplicas(image, topic, partition);
+        var others = Elections.without(partition.isr(), broker);
+        boolean leaves = isFull && others.size() >= configs.minInsyncReplicas(image, topic, partition, others);
         if (next == PartitionImage.NO_LEADER || !leads && !leaves) {
             return null;
         }
@@ -75,7 +76,7 @@ final class FullDisksDecider {
                 .topicId(topic.id())
                 .partitionId(partition.partition())
                 .leader(next);
-        return leaves ? change.isr(Elections.without(partition.isr(), broker)) : change;
+        return leaves ? change.isr(others) : change;
     }
 
     private int successor(MetadataImage image, PartitionImage partition, int broker) {

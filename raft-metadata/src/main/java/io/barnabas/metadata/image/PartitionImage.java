@@ -127,6 +127,18 @@ public record PartitionImage(
         return isr.size() < replicas.size() - addingReplicas.size();
     }
 
+    /**
+     * The number of replicas that caps min.insync.replicas. One that a reassignment adds counts only while it is in
+     * sync, so that a move does not stop a partition with few replicas.
+     */
+    public int establishedReplicas(List<Integer> inSync) {
+        int count = replicas.size();
+        for (int added : addingReplicas) {
+            count -= inSync.contains(added) ? 0 : 1;
+        }
+        return Math.max(1, count);
+    }
+
     private static <T> List<T> copy(List<T> list, List<T> otherwise) {
         return list == null ? otherwise : List.copyOf(list);
     }

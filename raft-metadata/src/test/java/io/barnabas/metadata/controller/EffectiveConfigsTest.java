@@ -21,7 +21,8 @@ class EffectiveConfigsTest {
 
     private int minInsyncReplicas() {
         var topic = image.topics().byName("t");
-        return configs.minInsyncReplicas(image, topic, topic.partition(0));
+        return configs.minInsyncReplicas(
+                image, topic, topic.partition(0), topic.partition(0).isr());
     }
 
     private boolean allowsUncleanElection() {

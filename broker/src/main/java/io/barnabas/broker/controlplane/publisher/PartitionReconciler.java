@@ -119,9 +119,15 @@ public final class PartitionReconciler {
         return partition.replicas().contains(brokerId);
     }
 
-    /** The value of min.insync.replicas, but at most the number of replicas. */
+    /**
+     * The value of min.insync.replicas, but at most the number of established replicas. Controllers up to 0.3.0 count
+     * all replicas, and nothing may be committed without those that they have made eligible.
+     */
     private static int minInsyncReplicas(TopicSettings settings, PartitionImage partition) {
-        return Math.min(settings.minInsyncReplicas(), partition.replicas().size());
+        int replicas = partition.elr().isEmpty()
+                ? partition.establishedReplicas(partition.isr())
+                : partition.replicas().size();
+        return Math.min(settings.minInsyncReplicas(), replicas);
     }
 
     private Leadership leadership(PartitionImage partition, MetadataImage image) {
@@ -130,12 +136,13 @@ public final class PartitionReconciler {
             leader = PartitionImage.NO_LEADER;
         }
         return new Leadership(
-                leader,
-                partition.leaderEpoch(),
-                leader == brokerId,
-                partition.replicas(),
-                partition.isr(),
-                partition.partitionEpoch());
+                        leader,
+                        partition.leaderEpoch(),
+                        leader == brokerId,
+                        partition.replicas(),
+                        partition.isr(),
+                        partition.partitionEpoch())
+                .with(new Leadership.PendingChange(partition.isReassigning()));
     }
 
     /** The controller raises the leader epochs whenever the mode changes, so every partition comes here then. */
