@@ -3,27 +3,22 @@ package io.barnabas.broker.web;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.DescribeClusterRequest;
-import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.barnabas.protocol.message.DescribeLogDirsResponse;
-import io.barnabas.protocol.message.DescribeQuorumRequest;
-import io.barnabas.protocol.message.DescribeQuorumResponse;
-import io.barnabas.protocol.message.NodeReportResponse;
 
 /** Reads the brokers with their log directories and their traffic. */
 final class Brokers {
     private Brokers() {}
 
-    static Object cluster(Parameters parameters, ClusterReader cluster) {
-        DescribeClusterResponse described =
-                cluster.client().ask(new DescribeClusterRequest().includeFencedBrokers(true));
-        var logDirs = cluster.logDirs();
-        Map<Integer, NodeReportResponse> reports = cluster.reports();
+    static Object cluster(Parameters parameters, Client client) {
+        var described = client.cluster().registered();
+        var running = client.brokerIds();
+        var logDirs = client.cluster().logDirs(running);
+        var reports = client.reports().traffic(running);
         List<Object> brokers = new ArrayList<>();
         described.brokers().stream()
                 .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
@@ -55,10 +50,14 @@ final class Brokers {
         return Answer.of(
                 "clusterId", described.clusterId(),
                 "servedBy", parameters.nodeId(),
-                "controller", controller(cluster),
-                "restricted", logDirs.values().stream().anyMatch(ClusterReader::isRefused),
+                "controller", controller(client),
+                "restricted", logDirs.values().stream().anyMatch(Brokers::isRefused),
                 "recordsAreShown", parameters.recordsAreShown(),
                 "brokers", brokers);
+    }
+
+    static boolean isRefused(DescribeLogDirsResponse response) {
+        return response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code();
     }
 
     private static Object logDir(DescribeLogDirsResponse.DescribeLogDirsResult dir) {
@@ -82,13 +81,9 @@ final class Brokers {
     }
 
     /** The id of the active controller; null if there is none. */
-    private static Integer controller(ClusterReader cluster) {
-        var request = new DescribeQuorumRequest()
-                .topics(List.of(new DescribeQuorumRequest.TopicData()
-                        .topicName("__cluster_metadata")
-                        .partitions(List.of(new DescribeQuorumRequest.PartitionData()))));
+    private static Integer controller(Client client) {
         try {
-            DescribeQuorumResponse quorum = cluster.client().ask(request);
+            var quorum = client.cluster().quorum();
             if (quorum.errorCode() == ErrorCode.NONE.code()) {
                 int leader = quorum.topics().get(0).partitions().get(0).leaderId();
                 return leader < 0 ? null : leader;
@@ -103,9 +98,9 @@ final class Brokers {
     }
 
     /** Returns the counters of all brokers since their start. The page computes rates from two responses. */
-    static Object traffic(Parameters parameters, ClusterReader cluster) {
+    static Object traffic(Parameters parameters, Client client) {
         List<Object> nodes = new ArrayList<>();
-        cluster.reports().forEach((id, report) -> {
+        client.reports().traffic(client.brokerIds()).forEach((id, report) -> {
             var topics = Answer.of();
             report.topics()
                     .forEach(topic ->

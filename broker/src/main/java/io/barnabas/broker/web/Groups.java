@@ -7,52 +7,39 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.AnyGroups;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
-import io.barnabas.broker.client.ShareOffsets;
+import io.barnabas.broker.client.PartitionAdmin;
+import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.client.ShareProgress;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.message.DescribeShareGroupOffsetsRequest;
-import io.barnabas.protocol.message.DescribeShareGroupOffsetsResponse;
-import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
-import io.barnabas.protocol.message.NodeReportRequest;
-import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
-import io.barnabas.protocol.message.OffsetFetchRequest;
-import io.barnabas.protocol.message.OffsetFetchResponse;
 
 /** Reads the groups of every kind, with their lag and their rebalances. */
 final class Groups {
-    private static final int NO_EPOCH = -1;
     private static final int MAX_REBALANCES = 100;
 
     private Groups() {}
 
-    static Object all(Parameters parameters, ClusterReader cluster) {
-        Map<Integer, List<ListedGroup>> byCoordinator = new TreeMap<>();
-        cluster.<ListGroupsResponse>askBrokers(new ListGroupsRequest())
-                .forEach((broker, response) -> byCoordinator.put(broker, response.groups()));
-        var committed = committed(cluster, ids(byCoordinator, false));
-        var lags = shareLags(cluster, ids(byCoordinator, true));
-        var ends = cluster.offsets(cluster.metadata().topics(), Topics.LATEST);
-        committed.forEach((group, offsets) -> {
-            Map<TopicPartition, Long> behind = new HashMap<>();
-            offsets.forEach((partition, offset) -> behind.put(partition, lag(offset, ends.get(partition))));
-            lags.put(group, behind);
-        });
+    static Object all(Parameters parameters, Client client) {
+        var brokers = client.brokerIds();
+        var admin = client.groups();
+        var byCoordinator = admin.listAt(brokers);
+        var lags = lags(client, admin, byCoordinator.values());
         List<Object> listed = new ArrayList<>();
-        byCoordinator.forEach((broker, groups) -> {
-            for (var group : groups) {
+        byCoordinator.forEach((broker, list) -> {
+            for (var group : list.groups()) {
                 var behind = lags.getOrDefault(group.groupId(), Map.of());
                 long lag = behind.values().stream().mapToLong(Long::longValue).sum();
                 var topics = new TreeSet<String>();
@@ -67,8 +54,8 @@ final class Groups {
                         "lag", lag));
             }
         });
-        var reports = cluster.<NodeReportResponse>askBrokers(new NodeReportRequest().maxRebalances(MAX_REBALANCES));
-        return Answer.of("groups", listed, "rebalances", rebalances(reports.values()));
+        var rebalances = client.reports().rebalances(brokers, null, MAX_REBALANCES);
+        return Answer.of("groups", listed, "rebalances", rebalances(rebalances));
     }
 
     /** Never negative, although a committed offset may be higher than the end after an unclean leader election. */
@@ -76,102 +63,37 @@ final class Groups {
         return end == null ? 0 : Math.max(0, end - committed);
     }
 
-    /** The ids of the share groups, or of the other groups, for each coordinator that has any. */
-    private static Map<Integer, List<String>> ids(
-            Map<Integer, List<ListedGroup>> byCoordinator, boolean ofShareGroups) {
-        Map<Integer, List<String>> ids = new TreeMap<>();
-        byCoordinator.forEach((broker, groups) -> groups.stream()
-                .filter(group -> group.groupType().equals(GroupDescription.SHARE) == ofShareGroups)
-                .forEach(group ->
-                        ids.computeIfAbsent(broker, none -> new ArrayList<>()).add(group.groupId())));
-        return ids;
-    }
-
-    /** Gets the lag of share groups in each of their partitions, with one request to each coordinator. */
-    private static Map<String, Map<TopicPartition, Long>> shareLags(
-            ClusterReader cluster, Map<Integer, List<String>> byCoordinator) {
-        Map<Integer, DescribeShareGroupOffsetsRequest> requests = new TreeMap<>();
-        byCoordinator.forEach((broker, groups) -> requests.put(broker, ShareOffsets.request(groups)));
+    /** The lag of each group in each of its partitions, as far as coordinators answer at the first attempt. */
+    private static Map<String, Map<TopicPartition, Long>> lags(
+            Client client, GroupAdmin admin, Collection<ListGroupsResponse> lists) {
+        var byShare = lists.stream()
+                .flatMap(list -> list.groups().stream())
+                .collect(Collectors.partitioningBy(
+                        group -> group.groupType().equals(GroupDescription.SHARE),
+                        Collectors.mapping(ListedGroup::groupId, Collectors.toList())));
+        var topics = client.metadata(null).topics();
+        var offsets = admin.offsets().knowing(topics);
+        var committed = offsets.committed(byShare.get(false), topic -> true, PendingOffsets.TAKE_OLD, 0);
+        var ends = client.partitions().knowing(topics).offsetsNow(PartitionAdmin.partitionsOf(topics), Topics.LATEST);
         Map<String, Map<TopicPartition, Long>> lags = new HashMap<>();
-        Map<Integer, DescribeShareGroupOffsetsResponse> responses = cluster.ask(requests);
-        Map<Integer, List<String>> postponed = new TreeMap<>();
-        for (var response : responses.entrySet()) {
-            for (var group : response.getValue().groups()) {
-                if (isPostponed(group.errorCode())) {
-                    postponed
-                            .computeIfAbsent(response.getKey(), none -> new ArrayList<>())
-                            .add(group.groupId());
-                    continue;
-                }
-                Map<TopicPartition, Long> behind = new HashMap<>();
-                ShareOffsets.read(group)
-                        .forEach((partition, stored) -> behind.put(partition, stored.lag() == null ? 0 : stored.lag()));
-                lags.put(group.groupId(), behind);
-            }
-        }
-        if (!lags.isEmpty() && !postponed.isEmpty()) {
-            lags.putAll(shareLags(cluster, postponed));
-        }
+        committed.found().forEach((group, positions) -> {
+            var behind = lags.computeIfAbsent(group, id -> new HashMap<>());
+            positions.forEach((partition, at) -> behind.put(partition, lag(at.offset(), ends.get(partition))));
+        });
+        offsets.ofShareGroups(byShare.get(true)).found().forEach((group, positions) -> {
+            var behind = lags.computeIfAbsent(group, id -> new HashMap<>());
+            positions.forEach((partition, stored) -> behind.put(partition, stored.lag() == null ? 0 : stored.lag()));
+        });
         return lags;
     }
 
-    /** A coordinator answers this for the groups that do not fit into its response. */
-    private static boolean isPostponed(short errorCode) {
-        return errorCode == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code();
-    }
-
-    /** Gets the committed offsets of groups, with one request to each coordinator. */
-    private static Map<String, Map<TopicPartition, Long>> committed(
-            ClusterReader cluster, Map<Integer, List<String>> byCoordinator) {
-        Map<Integer, OffsetFetchRequest> requests = new TreeMap<>();
-        byCoordinator.forEach((broker, groups) -> requests.put(
-                broker,
-                new OffsetFetchRequest()
-                        .groups(groups.stream()
-                                .map(group -> new OffsetFetchRequest.OffsetFetchRequestGroup()
-                                        .groupId(group)
-                                        .memberEpoch(NO_EPOCH)
-                                        .topics(null))
-                                .toList())));
-        Map<Uuid, String> names = new HashMap<>();
-        cluster.metadata().topics().forEach(topic -> names.put(topic.topicId(), topic.name()));
-        Map<String, Map<TopicPartition, Long>> committed = new HashMap<>();
-        Map<Integer, List<String>> postponed = new TreeMap<>();
-        for (var response : cluster.<OffsetFetchResponse>ask(requests).entrySet()) {
-            for (var group : response.getValue().groups()) {
-                if (isPostponed(group.errorCode())) {
-                    postponed
-                            .computeIfAbsent(response.getKey(), none -> new ArrayList<>())
-                            .add(group.groupId());
-                    continue;
-                }
-                Map<TopicPartition, Long> offsets = new HashMap<>();
-                for (var topic : group.topics()) {
-                    String name = topic.name().isEmpty() ? names.get(topic.topicId()) : topic.name();
-                    for (var partition : topic.partitions()) {
-                        if (name != null && partition.committedOffset() >= 0) {
-                            offsets.put(
-                                    new TopicPartition(name, partition.partitionIndex()), partition.committedOffset());
-                        }
-                    }
-                }
-                committed.put(group.groupId(), offsets);
-            }
-        }
-        if (!committed.isEmpty() && !postponed.isEmpty()) {
-            committed.putAll(committed(cluster, postponed));
-        }
-        return committed;
-    }
-
-    static Object one(Parameters parameters, ClusterReader cluster) {
+    static Object one(Parameters parameters, Client client) {
         var id = parameters.text("id");
-        var group = new AnyGroups(cluster.client())
+        var group = new AnyGroups(client)
                 .describe(id)
                 .orElseThrow(() -> new ApiException(ErrorCode.GROUP_ID_NOT_FOUND, "There is no group " + id + "."));
-        var positions = group.isShareGroup() ? sharedPositions(cluster, group) : committedPositions(cluster, group);
-        Map<Integer, NodeReportResponse> report = cluster.ask(
-                Map.of(group.coordinator(), new NodeReportRequest().groupId(id).maxRebalances(MAX_REBALANCES)));
+        var positions = group.isShareGroup() ? sharedPositions(client, group) : committedPositions(client, group);
+        var rebalances = client.reports().rebalances(List.of(group.coordinator()), id, MAX_REBALANCES);
         return Answer.of(
                 "id", id,
                 "state", group.state(),
@@ -181,7 +103,7 @@ final class Groups {
                 "readsTopics", group.readsTopics(),
                 "members", group.members().stream().map(Groups::member).toList(),
                 "partitions", positions,
-                "rebalances", rebalances(report.values()));
+                "rebalances", rebalances(rebalances));
     }
 
     private static Object member(GroupDescription.Member member) {
@@ -202,9 +124,9 @@ final class Groups {
         return answer;
     }
 
-    private static List<Object> sharedPositions(ClusterReader cluster, GroupDescription group) {
+    private static List<Object> sharedPositions(Client client, GroupDescription group) {
         List<Object> positions = new ArrayList<>();
-        for (var progress : ShareProgress.of(cluster.client(), cluster.topics(), group)) {
+        for (var progress : ShareProgress.of(client, new Topics(client), group)) {
             var holder = Optional.ofNullable(progress.holder());
             positions.add(Answer.of(
                     "topic", progress.partition().topic(),
@@ -224,18 +146,13 @@ final class Groups {
         return positions;
     }
 
-    private static List<Object> committedPositions(ClusterReader cluster, GroupDescription group) {
-        var committed = new GroupOffsets(cluster.client(), cluster.topics(), group.id()).committed();
+    private static List<Object> committedPositions(Client client, GroupDescription group) {
+        var committed = new GroupOffsets(client, new Topics(client), group.id()).committed();
         Map<TopicPartition, GroupDescription.Member> readers = new HashMap<>();
         group.members().forEach(member -> member.assignment().forEach(partition -> readers.put(partition, member)));
         var partitions = new TreeSet<>(committed.keySet());
         partitions.addAll(readers.keySet());
-        var names = partitions.stream().map(TopicPartition::topic).distinct().toList();
-        var ends = cluster.offsets(
-                cluster.metadata().topics().stream()
-                        .filter(topic -> names.contains(topic.name()))
-                        .toList(),
-                Topics.LATEST);
+        var ends = client.partitions().offsetsNow(partitions, Topics.LATEST);
         List<Object> positions = new ArrayList<>();
         for (var partition : partitions) {
             Long offset = committed.get(partition);
@@ -261,9 +178,8 @@ final class Groups {
     }
 
     /** The latest rebalances, newest first. */
-    private static List<?> rebalances(Collection<NodeReportResponse> reports) {
-        return reports.stream()
-                .flatMap(report -> report.rebalances().stream())
+    private static List<?> rebalances(List<GroupRebalance> all) {
+        return all.stream()
                 .sorted(Comparator.comparingLong((GroupRebalance rebalance) -> -rebalance.beganMs()))
                 .limit(MAX_REBALANCES)
                 .map(rebalance -> Answer.of(

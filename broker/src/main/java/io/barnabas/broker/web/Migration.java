@@ -11,11 +11,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.mirror.CopyProgress;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.message.DescribeMirrorRequest;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
@@ -26,14 +26,14 @@ import io.barnabas.protocol.mirror.MirrorTopicState;
 final class Migration {
     private Migration() {}
 
-    static Object read(Parameters parameters, ClusterReader cluster) {
+    static Object read(Parameters parameters, Client client) {
         // Most clusters have no mirror, and one broker can tell that.
-        return of(exists(cluster) ? cluster.askBrokers(new DescribeMirrorRequest()) : Map.of());
+        return of(exists(client) ? client.mirror().describe(client.brokerIds(), false) : Map.of());
     }
 
-    private static boolean exists(ClusterReader cluster) {
+    private static boolean exists(Client client) {
         try {
-            return hasMirror(cluster.client().ask(new DescribeMirrorRequest()));
+            return hasMirror(client.mirror().describe());
         } catch (ApiException e) {
             if (e.error() != ErrorCode.NETWORK_EXCEPTION) {
                 throw e;

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.web.Budget.Limits;
 import io.barnabas.protocol.ApiException;
@@ -18,16 +19,16 @@ record OneRecord(TopicLogs logs, int partition, RecordBatch batch, Record record
     record Download(String fileName, ByteBuffer content) {}
 
     /** Describes the record with more of its content than a list has. */
-    static Object show(Parameters parameters, ClusterReader cluster) {
-        var one = read(parameters, cluster);
+    static Object show(Parameters parameters, Client client) {
+        var one = read(parameters, client);
         var shown = ShownRecord.of(one.partition, one.batch, one.record, ShownRecord.Room.ALONE);
         return Transactions.describe(one.logs, List.of(shown), Limits.OF_TRANSACTIONS)
                 .get(0);
     }
 
     /** The parameter {@code part} is key, value or header. Headers are counted from 0 by {@code index}. */
-    static Download download(Parameters parameters, ClusterReader cluster) {
-        var one = read(parameters, cluster);
+    static Download download(Parameters parameters, Client client) {
+        var one = read(parameters, client);
         String part = parameters.text("part");
         var content =
                 switch (part) {
@@ -49,8 +50,8 @@ record OneRecord(TopicLogs logs, int partition, RecordBatch batch, Record record
                 one.logs.name() + "-" + one.partition + "-" + one.record.offset() + "-" + part + ".bin", content);
     }
 
-    private static OneRecord read(Parameters parameters, ClusterReader cluster) {
-        var logs = TopicLogs.open(parameters, cluster);
+    private static OneRecord read(Parameters parameters, Client client) {
+        var logs = TopicLogs.open(parameters, client);
         int partition = (int) parameters.number("partition", Integer.MAX_VALUE);
         long offset = parameters.number("offset", Long.MAX_VALUE - 1);
         Long start = logs.offsets(Topics.EARLIEST).get(partition);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.web.Budget.Limits;
 import io.barnabas.broker.web.ShownRecord.Room;
@@ -37,13 +38,12 @@ final class Records {
      * newest, beginning, offset, time, before or after. The offset, time or {@link Place} is in {@code at}. An offset
      * requires a partition. The older records come first in the response.
      */
-    static Object read(Parameters parameters, ClusterReader cluster) {
-        return read(parameters, cluster, Limits.OF_A_PAGE, Limits.OF_TRANSACTIONS);
+    static Object read(Parameters parameters, Client client) {
+        return read(parameters, client, Limits.OF_A_PAGE, Limits.OF_TRANSACTIONS);
     }
 
-    static Map<String, Object> read(
-            Parameters parameters, ClusterReader cluster, Limits ofPage, Limits ofTransactions) {
-        var records = new Records(TopicLogs.open(parameters, cluster));
+    static Map<String, Object> read(Parameters parameters, Client client, Limits ofPage, Limits ofTransactions) {
+        var records = new Records(TopicLogs.open(parameters, client));
         return records.page(
                 records.origin(parameters),
                 List.of("newest", "before").contains(parameters.text("from")),

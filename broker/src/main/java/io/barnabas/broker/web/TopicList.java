@@ -5,6 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.PartitionAdmin;
+import io.barnabas.broker.client.PartitionSizes;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
@@ -12,12 +16,16 @@ import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 
 /** Reads the topics and their partitions. */
 final class TopicList {
+    private static final String POLICY = "cleanup.policy";
+
     private TopicList() {}
 
-    static Object all(Parameters parameters, ClusterReader cluster) {
-        var topics = cluster.metadata().topics();
-        var logs = Logs.read(cluster, topics);
-        var policies = Configs.ofTopics(cluster, topics, "cleanup.policy");
+    static Object all(Parameters parameters, Client client) {
+        var topics = client.metadata(null).topics();
+        var logs = Logs.read(client, topics);
+        var names = topics.stream().map(MetadataResponseTopic::name).toList();
+        var policies =
+                ConfigAdmin.valuesIn(client.configs().ofTopics(names, POLICY).values(), POLICY);
         List<Object> listed = new ArrayList<>();
         for (var topic : topics) {
             long records = 0;
@@ -29,7 +37,7 @@ final class TopicList {
                 var name = new TopicPartition(topic.name(), partition.partitionIndex());
                 records += Math.max(0, logs.records(name));
                 sizeBytes += logs.sizes().getOrDefault(name, 0L);
-                leaderless += ClusterReader.hasLeader(partition) ? 0 : 1;
+                leaderless += hasLeader(partition) ? 0 : 1;
                 underReplicated += isUnderReplicated(partition) ? 1 : 0;
                 replicas = Math.max(replicas, partition.replicaNodes().size());
             }
@@ -56,9 +64,9 @@ final class TopicList {
         return Answer.of("topics", listed);
     }
 
-    static Object one(Parameters parameters, ClusterReader cluster) {
-        var topic = cluster.topics().existing(parameters.text("name"));
-        var logs = Logs.read(cluster, List.of(topic));
+    static Object one(Parameters parameters, Client client) {
+        var topic = new Topics(client).existing(parameters.text("name"));
+        var logs = Logs.read(client, List.of(topic));
         List<Object> partitions = new ArrayList<>();
         topic.partitions().stream()
                 .sorted((one, other) -> Integer.compare(one.partitionIndex(), other.partitionIndex()))
@@ -66,7 +74,7 @@ final class TopicList {
                     var name = new TopicPartition(topic.name(), partition.partitionIndex());
                     partitions.add(Answer.of(
                             "partition", partition.partitionIndex(),
-                            "leader", ClusterReader.hasLeader(partition) ? partition.leaderId() : null,
+                            "leader", hasLeader(partition) ? partition.leaderId() : null,
                             "replicas", partition.replicaNodes(),
                             "inSync", partition.isrNodes(),
                             "start", logs.starts().get(name),
@@ -82,6 +90,10 @@ final class TopicList {
                 "partitions", partitions);
     }
 
+    static boolean hasLeader(MetadataResponsePartition partition) {
+        return partition.leaderId() >= 0;
+    }
+
     private static boolean isUnderReplicated(MetadataResponsePartition partition) {
         return partition.isrNodes().size() < partition.replicaNodes().size();
     }
@@ -92,13 +104,15 @@ final class TopicList {
             Map<TopicPartition, Long> ends,
             Map<TopicPartition, Long> sizes,
             boolean hidesSizes) {
-        static Logs read(ClusterReader cluster, List<MetadataResponseTopic> topics) {
-            var logDirs = cluster.logDirs().values();
+        static Logs read(Client client, List<MetadataResponseTopic> topics) {
+            var logDirs = client.cluster().logDirs(client.brokerIds()).values();
+            var leaders = client.partitions().knowing(topics);
+            var partitions = PartitionAdmin.partitionsOf(topics);
             return new Logs(
-                    cluster.offsets(topics, Topics.EARLIEST),
-                    cluster.offsets(topics, Topics.LATEST),
-                    ClusterReader.sizes(logDirs),
-                    logDirs.stream().anyMatch(ClusterReader::isRefused));
+                    leaders.offsetsNow(partitions, Topics.EARLIEST),
+                    leaders.offsetsNow(partitions, Topics.LATEST),
+                    PartitionSizes.of(logDirs),
+                    logDirs.stream().anyMatch(Brokers::isRefused));
         }
 
         /**

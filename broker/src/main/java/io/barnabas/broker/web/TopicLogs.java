@@ -1,19 +1,20 @@
 package io.barnabas.broker.web;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.PartitionAdmin;
+import io.barnabas.broker.client.Topics;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.DescribeProducersRequest;
-import io.barnabas.protocol.message.DescribeProducersResponse;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeProducersResponse.ProducerState;
-import io.barnabas.protocol.message.FetchRequest;
-import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
@@ -25,35 +26,32 @@ import io.barnabas.protocol.record.RecordBatches;
  * does not answer is left out, so that the page can show the others.
  */
 final class TopicLogs {
-    /** The epoch of a request that begins no fetch session. */
-    private static final int NO_SESSION = -1;
 
     private static final int THROTTLED_ATTEMPTS = 10;
 
-    private final ClusterReader cluster;
+    private final PartitionAdmin admin;
     private final MetadataResponseTopic topic;
     private final Map<Integer, Integer> leaders = new HashMap<>();
 
-    private TopicLogs(ClusterReader cluster, MetadataResponseTopic topic) {
-        this.cluster = cluster;
+    private TopicLogs(PartitionAdmin admin, MetadataResponseTopic topic) {
+        this.admin = admin;
         this.topic = topic;
         topic.partitions().forEach(partition -> leaders.put(partition.partitionIndex(), partition.leaderId()));
     }
 
     /** The parameters are {@code topic} and {@code partition} (all if it is missing). The user must be allowed to read. */
-    static TopicLogs open(Parameters parameters, ClusterReader cluster) {
+    static TopicLogs open(Parameters parameters, Client client) {
         if (!parameters.recordsAreShown()) {
             throw new ApiException(
                     ErrorCode.TOPIC_AUTHORIZATION_FAILED,
                     "Records are shown only to users on the broker's own machine. To change that, set"
                             + " admin.page.records.");
         }
-        var topic = cluster.topics().existing(parameters.text("topic"));
+        var topic = new Topics(client).existing(parameters.text("topic"));
         boolean one = parameters.has("partition");
         long number = one ? parameters.number("partition", Integer.MAX_VALUE) : -1;
         var chosen = topic.partitions().stream()
-                .filter(partition ->
-                        !one || (partition.partitionIndex() == number && ClusterReader.hasLeader(partition)))
+                .filter(partition -> !one || (partition.partitionIndex() == number && TopicList.hasLeader(partition)))
                 .sorted(Comparator.comparingInt(MetadataResponsePartition::partitionIndex))
                 .toList();
         if (one && chosen.isEmpty()) {
@@ -62,7 +60,7 @@ final class TopicLogs {
                     "Partition " + number + " of " + topic.name() + " does not exist or has no leader.");
         }
         return new TopicLogs(
-                cluster,
+                client.partitions().knowing(List.of(topic)),
                 new MetadataResponseTopic()
                         .name(topic.name())
                         .topicId(topic.topicId())
@@ -88,7 +86,8 @@ final class TopicLogs {
     /** The answers to ListOffsets with this time, by partition. */
     Map<Integer, Long> offsets(long time) {
         Map<Integer, Long> offsets = new HashMap<>();
-        cluster.offsets(List.of(topic), time).forEach((name, offset) -> offsets.put(name.partition(), offset));
+        admin.offsetsNow(PartitionAdmin.partitionsOf(List.of(topic)), time)
+                .forEach((name, offset) -> offsets.put(name.partition(), offset));
         return offsets;
     }
 
@@ -101,45 +100,29 @@ final class TopicLogs {
      * @return the partitions that were read without an error
      */
     Map<Integer, PartitionData> fetch(Map<Integer, Long> offsets, int maxBytes, boolean committed) {
-        var wanted = new FetchRequest.FetchTopic().topic(topic.name()).topicId(topic.topicId());
-        offsets.forEach((partition, offset) -> wanted.partitions()
-                .add(new FetchRequest.FetchPartition()
-                        .partition(partition)
-                        .currentLeaderEpoch(-1)
-                        .fetchOffset(offset)
-                        .logStartOffset(-1)
-                        .partitionMaxBytes(Math.max(1, maxBytes / offsets.size()))));
-        var request = new FetchRequest()
-                .maxWaitMs(0)
-                .maxBytes(maxBytes)
-                .isolationLevel((byte) (committed ? 1 : 0))
-                .sessionEpoch(NO_SESSION)
-                .topics(List.of(wanted));
+        Map<TopicPartition, Long> wanted = new LinkedHashMap<>();
+        offsets.forEach((partition, offset) -> wanted.put(new TopicPartition(topic.name(), partition), offset));
         Map<Integer, PartitionData> read = new HashMap<>();
-        int leader = leader(offsets.keySet().iterator().next());
-        fetchFrom(leader, request).stream()
-                .flatMap(response -> response.responses().stream())
-                .flatMap(answer -> answer.partitions().stream())
-                .forEach(data -> {
-                    if (data.errorCode() == ErrorCode.NONE.code()) {
-                        read.put(data.partitionIndex(), data);
-                    } else if (data.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
-                        throw new ApiException(
-                                ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-                                "To see the records of " + topic.name() + ", you need READ on the topic.");
-                    }
-                });
+        fetchPastQuota(wanted, maxBytes, committed).forEach(data -> {
+            if (data.errorCode() == ErrorCode.NONE.code()) {
+                read.put(data.partitionIndex(), data);
+            } else if (data.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()) {
+                throw new ApiException(
+                        ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+                        "To see the records of " + topic.name() + ", you need READ on the topic.");
+            }
+        });
         return read;
     }
 
     /** A quota empties a response. The client waits before the next attempt, or throws if that takes too long. */
-    private Optional<FetchResponse> fetchFrom(int leader, FetchRequest request) {
+    private Collection<PartitionData> fetchPastQuota(
+            Map<TopicPartition, Long> offsets, int maxBytes, boolean committed) {
         for (int attempt = 0; attempt < THROTTLED_ATTEMPTS; attempt++) {
-            var response = cluster.<FetchResponse>ask(Map.of(leader, request)).get(leader);
-            if (response == null
-                    || response.throttleTimeMs() == 0
-                    || !response.responses().isEmpty()) {
-                return Optional.ofNullable(response);
+            var round =
+                    admin.fetch(offsets, any -> Math.max(1, maxBytes / offsets.size()), maxBytes, any -> 0, committed);
+            if (round.throttleMs() == 0 || !round.answers().isEmpty()) {
+                return round.answers().values();
             }
         }
         throw new ApiException(ErrorCode.THROTTLING_QUOTA_EXCEEDED, "A quota is used up. Try again in a moment.");
@@ -156,17 +139,10 @@ final class TopicLogs {
         return batches;
     }
 
-    /** The producers that the leader of a partition knows; none if it does not answer. */
-    List<ProducerState> producers(int partition) {
-        var request = new DescribeProducersRequest()
-                .topics(List.of(new DescribeProducersRequest.TopicRequest()
-                        .name(topic.name())
-                        .partitionIndexes(List.of(partition))));
-        return cluster.<DescribeProducersResponse>ask(Map.of(leader(partition), request)).values().stream()
-                .flatMap(response -> response.topics().stream())
-                .flatMap(answer -> answer.partitions().stream())
-                .flatMap(answer -> answer.activeProducers().stream())
-                .toList();
+    /** The producers that have an open transaction in a partition; none if its leader does not answer. */
+    List<ProducerState> openTransactions(int partition) {
+        var name = new TopicPartition(topic.name(), partition);
+        return admin.openTransactions(List.of(name), 0).found().getOrDefault(name, List.of());
     }
 
     /** What to tell the user if nothing could be read. */

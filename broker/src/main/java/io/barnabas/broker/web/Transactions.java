@@ -85,10 +85,8 @@ final class Transactions {
         if (undecided.isEmpty() || budget.isSpent()) {
             return;
         }
-        for (var producer : logs.producers(partition)) {
-            if (producer.currentTxnStartOffset() >= 0) {
-                settle(undecided, producer.producerId(), producer.currentTxnStartOffset(), Place.END, State.OPEN);
-            }
+        for (var producer : logs.openTransactions(partition)) {
+            settle(undecided, producer.producerId(), producer.currentTxnStartOffset(), Place.END, State.OPEN);
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.groupview.GroupRoutes;
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.http.HttpReply;
@@ -61,7 +62,7 @@ public final class WebPage {
     /** Handles the requests for one path below {@code /api/}. Returns a download, or what {@link Json} can write. */
     @FunctionalInterface
     interface Endpoint {
-        Object answer(Parameters parameters, ClusterReader cluster);
+        Object answer(Parameters parameters, Client client);
     }
 
     public WebPage(Site site) {
@@ -191,8 +192,8 @@ public final class WebPage {
                     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
                     "Another search is running on this node. Try again in a moment.");
         }
-        try (var cluster = new ClusterReader(site.connect(security))) {
-            return endpoint.answer(parameters, cluster);
+        try (var client = site.connect(security)) {
+            return endpoint.answer(parameters, client);
         } finally {
             if (isSearch) {
                 searches.release();

@@ -18,6 +18,7 @@ import java.util.concurrent.FutureTask;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.telemetry.AdminEndpoint;
@@ -143,8 +144,8 @@ class RecordPagesIT {
         return all.toArray(String[]::new);
     }
 
-    private static JsonNode read(ClusterReader cluster, Map<String, String> values, Limits limits) {
-        return JSON.valueToTree(Records.read(new Parameters(values, 1, true), cluster, limits, UNLIMITED));
+    private static JsonNode read(Client client, Map<String, String> values, Limits limits) {
+        return JSON.valueToTree(Records.read(new Parameters(values, 1, true), client, limits, UNLIMITED));
     }
 
     private static List<Stored> records(JsonNode answer) {
@@ -168,7 +169,7 @@ class RecordPagesIT {
     /** Begins anywhere, and turns the pages to both ends. */
     @Test
     void pagesNeitherSkipNorRepeatARecord() {
-        try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect(ClientSecurity.NONE))) {
+        try (var client = site(RecordReaders.ALL).connect(ClientSecurity.NONE)) {
             for (int seed = 0; seed < 40; seed++) {
                 var random = new Random(seed * 7_919L);
                 int limit = 1 + random.nextInt(25);
@@ -186,7 +187,7 @@ class RecordPagesIT {
                         1 << random.nextInt(16));
                 String what = "seed " + seed + ", " + values + ", " + limits;
 
-                var first = read(cluster, values, limits);
+                var first = read(client, values, limits);
                 var seen = records(first);
                 for (String side : List.of("earlier", "later")) {
                     var beyond = first.get(side);
@@ -194,7 +195,7 @@ class RecordPagesIT {
                         assertTrue(turns < 500, what);
                         values.put("from", side.equals("earlier") ? "before" : "after");
                         values.put("at", beyond.get("at").asText());
-                        var answer = read(cluster, values, limits);
+                        var answer = read(client, values, limits);
                         var records = records(answer);
                         beyond = answer.get(side);
                         boolean mayBeShort = beyond.get("offsets").asLong() == 0
@@ -219,13 +220,13 @@ class RecordPagesIT {
     @Test
     void aSearchStopsAtItsLimitsAndSaysHowFarItGot() {
         var values = Map.of("topic", "gaps", "from", "beginning", "limit", "9", "search", "absent");
-        try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect(ClientSecurity.NONE))) {
-            var whole = read(cluster, values, UNLIMITED);
+        try (var client = site(RecordReaders.ALL).connect(ClientSecurity.NONE)) {
+            var whole = read(client, values, UNLIMITED);
             assertTrue(whole.get("complete").asBoolean());
             assertEquals(0, whole.at("/later/offsets").asLong());
             Map.of("bytes", new Limits(1_000, PLENTY, 1 << 20), "time", new Limits(PLENTY, 0, 1 << 20))
                     .forEach((name, limits) -> {
-                        var part = read(cluster, values, limits);
+                        var part = read(client, values, limits);
                         assertEquals(name, part.get("stoppedBy").asText());
                         assertFalse(part.get("complete").asBoolean());
                         // It finishes its batch, and none has more than 1,500 bytes.
@@ -298,9 +299,9 @@ class RecordPagesIT {
                             expected,
                             page.ask(200, "records", query("paid", "from", "newest"))
                                     .findValuesAsText("transaction")));
-            try (var cluster = new ClusterReader(site(RecordReaders.ALL).connect(ClientSecurity.NONE))) {
+            try (var client = site(RecordReaders.ALL).connect(ClientSecurity.NONE)) {
                 var all = new Parameters(Map.of("topic", "paid", "from", "newest", "limit", "9"), 1, true);
-                JsonNode hurried = JSON.valueToTree(Records.read(all, cluster, UNLIMITED, new Limits(0, 0, 1)));
+                JsonNode hurried = JSON.valueToTree(Records.read(all, client, UNLIMITED, new Limits(0, 0, 1)));
                 assertEquals(Collections.nCopies(6, "unknown"), hurried.findValuesAsText("transaction"));
             }
         }

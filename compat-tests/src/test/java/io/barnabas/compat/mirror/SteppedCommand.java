@@ -15,12 +15,11 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.tool.mirror.ClientRemote;
+import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.ClusterChannel;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.Output;
-import io.barnabas.broker.tool.mirror.Pace;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.broker.tool.mirror.SystemPace;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
@@ -51,16 +50,16 @@ final class SteppedCommand implements AutoCloseable {
     private final TwoClusters clusters;
     private final int step;
     private final Moment moment;
-    private final Pace pace = new SystemPace(() -> false);
+    private final ClientClock clock = new SystemClientClock(() -> false);
     private final List<Client> clients = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
     private Event event;
     private Call atStep;
 
-    private record Call(Remote remote, Method method, List<Object> arguments) {
+    private record Call(ClusterChannel channel, Method method, List<Object> arguments) {
         Object make() throws Throwable {
             try {
-                return method.invoke(remote, arguments.toArray());
+                return method.invoke(channel, arguments.toArray());
             } catch (InvocationTargetException e) {
                 throw e.getCause();
             }
@@ -95,7 +94,7 @@ final class SteppedCommand implements AutoCloseable {
     boolean run(Consumer<Migration> command, Event atThatStep) {
         event = atThatStep;
         var silence = proxy(Output.class, (any, method, arguments) -> null);
-        command.accept(new Migration(connect(clusters.target().servers()), this::connect, pace, silence));
+        command.accept(new Migration(connect(clusters.target().servers()), this::connect, clock, silence));
         return atStep != null;
     }
 
@@ -109,13 +108,13 @@ final class SteppedCommand implements AutoCloseable {
         return changes;
     }
 
-    private Remote connect(String servers) {
+    private Client connect(String servers) {
         var client = new Client(Addresses.parse(servers, 0), "stepped", Client.Limits.patient(0, 10_000));
         clients.add(client);
-        var remote = new ClientRemote(client, pace);
-        return proxy(Remote.class, (any, method, arguments) -> {
-            return pass(new Call(remote, method, arguments == null ? List.of() : Arrays.asList(arguments)));
+        var stepped = proxy(ClusterChannel.class, (any, method, arguments) -> {
+            return pass(new Call(client.channel(), method, arguments == null ? List.of() : Arrays.asList(arguments)));
         });
+        return new Client(stepped, clock, Client.Limits.patient(0, client.retryMs()));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -1,19 +1,23 @@
 package io.barnabas.broker.client;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
-import io.barnabas.broker.client.Nodes.Lane;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -29,8 +33,9 @@ import io.barnabas.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
- * Sends requests to the nodes of a cluster and waits for the responses. It repeats a request after a temporary error,
- * for example while a coordinator is still loading, and after a lost connection.
+ * The client of commands and of the web page. They use its typed calls, such as those of {@link #partitions} and
+ * {@link #groups}, and build no requests. It repeats a request after a temporary error, for example while a coordinator
+ * is still loading, and after a lost connection.
  *
  * <p>All methods throw {@link ApiException} with a sentence for the user if there is no response. The caller must check
  * the error codes inside a response.
@@ -69,10 +74,12 @@ public final class Client implements AutoCloseable {
         }
     }
 
-    private final Network network;
-    private final Nodes nodes;
+    private final ClusterChannel channel;
     private final Patience patience;
     private final Map<String, Integer> coordinators = new HashMap<>();
+    private ClientClock clock;
+    private Consumer<MetadataResponse> metadataCheck = response -> {};
+    private Optional<String> user = Optional.empty();
     private boolean talksToControllers;
 
     /** A client that waits longer for a response than the timeout in any request. */
@@ -97,14 +104,89 @@ public final class Client implements AutoCloseable {
      * @param security closed by the caller, after this client
      */
     public Client(List<HostPort> bootstrap, String clientId, Limits limits, ClientSecurity security) {
-        network = new Network(clientId, limits.responseMs(), security);
-        nodes = new Nodes(network, bootstrap);
-        patience = new Patience(network, limits);
+        var network = new Network(clientId, limits.responseMs(), security);
+        clock = new SystemClientClock(() -> patience().isOver(), network::poll);
+        patience = new Patience(clock, limits);
+        channel = new SocketClusterChannel(network, new Nodes(network, bootstrap), patience, this::name);
+    }
+
+    /** A client with another network and another time. It serves all but {@link TopicWriter} and {@link PartitionReader}. */
+    public Client(ClusterChannel channel, ClientClock clock, Limits limits) {
+        this.channel = channel;
+        this.clock = clock;
+        patience = new Patience(clock, limits);
+    }
+
+    /** Each of these objects looks the leaders up anew. */
+    public PartitionAdmin partitions() {
+        return new PartitionAdmin(this, new Topics(this));
+    }
+
+    /** Each of these objects looks the coordinators up anew. */
+    public GroupAdmin groups() {
+        return new GroupAdmin(this);
+    }
+
+    public ConfigAdmin configs() {
+        return new ConfigAdmin(this);
+    }
+
+    public ClusterAdmin cluster() {
+        return new ClusterAdmin(this);
+    }
+
+    public NodeReportAdmin reports() {
+        return new NodeReportAdmin(this);
+    }
+
+    public MirrorAdmin mirror() {
+        return new MirrorAdmin(this);
+    }
+
+    public ClusterChannel channel() {
+        return channel;
+    }
+
+    public ClientClock clock() {
+        return clock;
+    }
+
+    /**
+     * Lets {@link #retryFor} wait by the clock of a command, and returns this client. A single request is still repeated
+     * after an interruption, because the command may have to take a change back.
+     */
+    public Client useClock(ClientClock commandClock) {
+        clock = commandClock;
+        return this;
+    }
+
+    /** Begins a series of attempts. */
+    public RetryWindow retryFor(long ms) {
+        return new RetryWindow(clock, ms);
+    }
+
+    /** Rewrites the sentence of each failure to get a response, for a command that must say which cluster is meant. */
+    public void rewordFailures(UnaryOperator<String> wording) {
+        patience.rewordFailures(wording);
+    }
+
+    /** Passes each Metadata response to a check, which may throw, before anything in it is used. */
+    public void checkMetadata(Consumer<MetadataResponse> check) {
+        metadataCheck = check;
+    }
+
+    /** The name with which this client authenticates, if its creator has told it. */
+    public Optional<String> user() {
+        return user;
+    }
+
+    public void user(String name) {
+        user = Optional.of(name);
     }
 
     /** Sets an address at which to connect to a broker, instead of its advertised address. */
     public void useAddress(int nodeId, HostPort address) {
-        nodes.fix(nodeId, address);
+        nodes().fix(nodeId, address);
     }
 
     /**
@@ -149,14 +231,14 @@ public final class Client implements AutoCloseable {
 
     /** Sends a request to any broker. Brokers forward requests that need the controller. */
     public <R extends ApiMessage> R ask(ApiMessage request) {
-        return retrying(() -> call(talksToControllers ? activeController() : any(), request));
+        return retrying(() -> call(talksToControllers ? activeController() : ClusterChannel.ANY_NODE, request));
     }
 
     /** Sends a request to one node, and repeats it while that node is loading. */
     public <R extends ApiMessage> R ask(int nodeId, ApiMessage request) {
         findAddress(nodeId);
         return patience.retrying(
-                () -> call(node(nodeId), request), response -> has(response, Errors::isLoading), error -> false);
+                () -> call(nodeId, request), response -> has(response, Errors::isLoading), error -> false);
     }
 
     /** Sends a request to the coordinator of a group. */
@@ -165,7 +247,7 @@ public final class Client implements AutoCloseable {
             int node = coordinator(group);
             // Look up the coordinator again if this broker has stopped or is no longer the coordinator.
             coordinators.remove(group);
-            R response = call(node(node), request);
+            R response = call(node, request);
             if (!has(response, Errors::missedItsNode)) {
                 coordinators.put(group, node);
             }
@@ -175,30 +257,18 @@ public final class Client implements AutoCloseable {
 
     /** Sends a request to each of several brokers at the same time. A broker that does not answer is left out. */
     public Map<Integer, ApiMessage> askAll(Map<Integer, ? extends ApiMessage> requests) {
-        if (requests.keySet().stream().anyMatch(node -> node >= 0 && !nodes.knows(node))) {
+        if (requests.keySet().stream().anyMatch(node -> node >= 0 && !channel.knows(node))) {
             metadata(List.of(), false);
         }
-        return patience.retrying(() -> callAll(requests), responses -> false, error -> false);
+        return patience.retrying(() -> channel.sendAll(requests), responses -> false, error -> false);
     }
 
-    private Map<Integer, ApiMessage> callAll(Map<Integer, ? extends ApiMessage> requests) {
-        Map<Integer, Connection> connections = new LinkedHashMap<>();
-        Map<Integer, Exchange<ApiMessage>> exchanges = new HashMap<>();
-        requests.forEach((node, request) -> {
-            if (nodes.knows(node)) {
-                connections.put(node, nodes.to(node, Lane.OTHER));
-                exchanges.put(node, connections.get(node).send(request, responseMs()));
-            }
-        });
-        Map<Integer, ApiMessage> responses = new LinkedHashMap<>();
-        connections.forEach((node, connection) -> {
-            var exchange = exchanges.get(node);
-            await(connection, exchange::isDone);
-            if (exchange.failure() == null || exchange.failure().error() != ErrorCode.NETWORK_EXCEPTION) {
-                responses.put(node, exchange.response());
-            }
-        });
-        return responses;
+    /** Like {@link #askAll}, with a request that is made for each broker. */
+    @SuppressWarnings("unchecked")
+    <R extends ApiMessage> SortedMap<Integer, R> askEach(Collection<Integer> brokers, IntFunction<ApiMessage> request) {
+        Map<Integer, ApiMessage> requests = new TreeMap<>();
+        brokers.forEach(id -> requests.put(id, request.apply(id)));
+        return new TreeMap<>((Map<Integer, R>) askAll(requests));
     }
 
     /** The broker that coordinates a group. */
@@ -207,7 +277,7 @@ public final class Client implements AutoCloseable {
             FindCoordinatorResponse response = ask(new FindCoordinatorRequest().coordinatorKeys(List.of(group)));
             var found = response.coordinators().get(0);
             check(found.errorCode(), found.errorMessage());
-            nodes.remember(found.nodeId(), found.host(), found.port());
+            channel.remember(found.nodeId(), found.host(), found.port());
             coordinators.put(group, found.nodeId());
         }
         return coordinators.get(group);
@@ -220,7 +290,22 @@ public final class Client implements AutoCloseable {
      * @param create whether a broker may create topics that do not exist, if its configuration allows that
      */
     public MetadataResponse metadata(List<String> topics, boolean create) {
-        MetadataResponse response = ask(metadataRequest(topics, create));
+        return readMetadata(metadataRequest(topics, create));
+    }
+
+    /** Describes topics, or all for null, and never creates one. */
+    public MetadataResponse metadata(List<String> topics) {
+        return metadata(topics, false);
+    }
+
+    /** Like {@link #metadata(List)}, with the operations that the user may perform on each topic. */
+    public MetadataResponse metadataWithRights(List<String> topics) {
+        return readMetadata(metadataRequest(topics, false).includeTopicAuthorizedOperations(true));
+    }
+
+    private MetadataResponse readMetadata(MetadataRequest request) {
+        MetadataResponse response = ask(request);
+        metadataCheck.accept(response);
         remember(response);
         return response;
     }
@@ -237,15 +322,15 @@ public final class Client implements AutoCloseable {
     }
 
     void remember(MetadataResponse response) {
-        response.brokers().forEach(broker -> nodes.remember(broker.nodeId(), broker.host(), broker.port()));
+        response.brokers().forEach(broker -> channel.remember(broker.nodeId(), broker.host(), broker.port()));
     }
 
     /** Describes the brokers, or the controllers after {@link #useControllers}, and updates their addresses. */
     public DescribeClusterResponse describeCluster() {
         var request = new DescribeClusterRequest().endpointType(talksToControllers ? CONTROLLERS : BROKERS);
-        DescribeClusterResponse cluster = retrying(() -> call(any(), request));
+        DescribeClusterResponse cluster = retrying(() -> call(ClusterChannel.ANY_NODE, request));
         check(cluster.errorCode(), cluster.errorMessage());
-        cluster.brokers().forEach(node -> nodes.remember(node.brokerId(), node.host(), node.port()));
+        cluster.brokers().forEach(node -> channel.remember(node.brokerId(), node.host(), node.port()));
         return cluster;
     }
 
@@ -254,6 +339,10 @@ public final class Client implements AutoCloseable {
         var brokers = new ArrayList<>(metadata(List.of(), false).brokers());
         brokers.sort(Comparator.comparingInt(MetadataResponseBroker::nodeId));
         return brokers;
+    }
+
+    public List<Integer> brokerIds() {
+        return brokers().stream().map(MetadataResponseBroker::nodeId).toList();
     }
 
     /** The brokers that accept no connection, although they are running as far as the cluster knows. */
@@ -272,21 +361,28 @@ public final class Client implements AutoCloseable {
     /** The APIs and versions that a node supports. */
     public ApiVersionsResponse versions(int nodeId) {
         findAddress(nodeId);
-        return patience.retrying(() -> node(nodeId).supported(), versions -> false, error -> false);
+        return patience.retrying(() -> channel.versions(nodeId), versions -> false, error -> false);
     }
 
     /** Whether the broker that gets the next request knows an API in this version. */
     public boolean supports(ApiKey api, int version) {
-        return retrying(() -> any().supported()).apiKeys().stream()
+        return retrying(() -> channel.versions(ClusterChannel.ANY_NODE)).apiKeys().stream()
                 .anyMatch(known -> known.apiKey() == api.id() && known.maxVersion() >= version);
     }
 
     Network network() {
-        return network;
+        return sockets().network();
     }
 
     Nodes nodes() {
-        return nodes;
+        return sockets().nodes();
+    }
+
+    private SocketClusterChannel sockets() {
+        if (channel instanceof SocketClusterChannel sockets) {
+            return sockets;
+        }
+        throw new IllegalStateException("This client has no sockets");
     }
 
     Patience patience() {
@@ -297,76 +393,33 @@ public final class Client implements AutoCloseable {
         return patience.limits().responseMs();
     }
 
-    private Connection any() {
-        return nodes.any(patience.waiting());
-    }
-
-    private Connection activeController() {
+    private int activeController() {
         int active = describeCluster().controllerId();
-        if (!nodes.knows(active)) {
+        if (!channel.knows(active)) {
             throw new ApiException(ErrorCode.NOT_CONTROLLER, ControllerProbe.ABSENT);
         }
-        return node(active);
+        return active;
     }
 
     private void findAddress(int nodeId) {
-        if (!nodes.knows(nodeId) && talksToControllers) {
+        if (!channel.knows(nodeId) && talksToControllers) {
             describeCluster();
-        } else if (!nodes.knows(nodeId)) {
+        } else if (!channel.knows(nodeId)) {
             metadata(List.of(), false);
         }
-        if (!nodes.knows(nodeId)) {
-            throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, name(nodeId) + " is not running.");
+        if (!channel.knows(nodeId)) {
+            throw patience.reworded(
+                    new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, name(nodeId) + " is not running."));
         }
-    }
-
-    private Connection node(int nodeId) {
-        var connection = nodes.to(nodeId, Lane.OTHER);
-        await(connection, connection::isReady);
-        connection.throwRefusal();
-        if (!connection.isReady()) {
-            throw new ApiException(
-                    ErrorCode.NETWORK_EXCEPTION,
-                    name(nodeId) + " does not answer at " + connection.address() + ", its advertised address: "
-                            + connection.failure() + ".");
-        }
-        return connection;
     }
 
     private String name(int nodeId) {
         return (talksToControllers ? "Controller " : "Broker ") + nodeId;
     }
 
-    private <R extends ApiMessage> R call(Connection connection, ApiMessage request) {
-        Exchange<R> exchange = connection.send(request, responseMs());
-        try (var probe = new ControllerProbe(network, connection.address(), request)) {
-            await(connection, () -> {
-                if (!exchange.isDone() && probe.findsNoController()) {
-                    missController(connection);
-                }
-                return exchange.isDone();
-            });
-        }
-        return exchange.response();
-    }
-
-    private void missController(Connection connection) {
-        if (patience.limits().connectMs() == 0) {
-            connection.close();
-            throw new ApiException(
-                    ErrorCode.REQUEST_TIMED_OUT,
-                    ControllerProbe.ABSENT + " The request may still take effect if one becomes active soon.");
-        }
-        patience.tell(ControllerProbe.ABSENT + " Waiting for one ...");
-    }
-
-    private void await(Connection connection, BooleanSupplier isDone) {
-        var waiting = patience.waiting();
-        while (connection.isOpen() && !isDone.getAsBoolean()) {
-            if (!waiting.test(connection)) {
-                connection.giveUp();
-            }
-        }
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The request decides the type of the response.
+    private <R extends ApiMessage> R call(int nodeId, ApiMessage request) {
+        return (R) channel.send(nodeId, request);
     }
 
     private <R extends ApiMessage> R retrying(Supplier<R> attempt) {
@@ -408,6 +461,8 @@ public final class Client implements AutoCloseable {
 
     @Override
     public void close() {
-        network.close();
+        if (channel instanceof SocketClusterChannel sockets) {
+            sockets.network().close();
+        }
     }
 }

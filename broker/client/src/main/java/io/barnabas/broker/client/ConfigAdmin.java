@@ -3,8 +3,12 @@ package io.barnabas.broker.client;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 import io.barnabas.protocol.message.DescribeConfigsRequest;
+import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
 import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
@@ -45,6 +49,7 @@ public final class ConfigAdmin {
             8, "group");
     private static final int DEFAULT = 5;
 
+    private static final int DESCRIBED_AT_ONCE = 500;
     private static final byte SET = 0;
     private static final byte DELETE = 1;
 
@@ -70,16 +75,64 @@ public final class ConfigAdmin {
      * @param synonyms whether to include the sources of each value
      */
     public List<DescribeConfigsResult> describe(Type type, Collection<String> names, boolean synonyms) {
-        var request = new DescribeConfigsRequest().includeSynonyms(synonyms);
-        names.forEach(name -> request.resources()
-                .add(new DescribeConfigsRequest.DescribeConfigsResource()
-                        .resourceType(type.id())
-                        .resourceName(name)
-                        .configurationKeys(null)));
+        var results = ask(type, names, describeRequest(type, names).includeSynonyms(synonyms));
+        results.forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+        return results;
+    }
+
+    /**
+     * Describes any number of topics. The caller checks the error of each.
+     *
+     * @param keys none for all
+     */
+    public SortedMap<String, DescribeConfigsResult> ofTopics(Collection<String> names, String... keys) {
+        SortedMap<String, DescribeConfigsResult> results = new TreeMap<>();
+        for (var some : RequestPortions.of(names, DESCRIBED_AT_ONCE)) {
+            ask(Type.TOPIC, some, describeRequest(Type.TOPIC, some, keys))
+                    .forEach(one -> results.put(one.resourceName(), one));
+        }
+        return results;
+    }
+
+    /** What each of the brokers that answer says about itself. The caller checks the error of each. */
+    public SortedMap<Integer, DescribeConfigsResult> ofBrokers(Collection<Integer> ids) {
+        Map<Integer, DescribeConfigsResponse> responses =
+                client.askEach(ids, id -> describeRequest(Type.BROKER, List.of(Integer.toString(id))));
+        SortedMap<Integer, DescribeConfigsResult> results = new TreeMap<>();
+        responses.forEach((id, response) -> response.results().forEach(result -> results.put(id, result)));
+        return results;
+    }
+
+    /** One setting of each resource that has it. A value that the cluster hides is null. */
+    public Map<String, String> values(Type type, Collection<String> names, String key) {
+        var results = ask(type, names, describeRequest(type, names, key));
+        results.forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+        return valuesIn(results, key);
+    }
+
+    /** Like {@link #values}, for resources that have been described. */
+    public static Map<String, String> valuesIn(Collection<DescribeConfigsResult> results, String key) {
+        Map<String, String> values = new TreeMap<>();
+        for (var result : results) {
+            result.configs().stream()
+                    .filter(config -> config.name().equals(key))
+                    .forEach(config -> values.put(result.resourceName(), config.value()));
+        }
+        return values;
+    }
+
+    private static DescribeConfigsRequest describeRequest(Type type, Collection<String> names, String... keys) {
+        var resources = names.stream().map(name -> new DescribeConfigsResource()
+                .resourceType(type.id())
+                .resourceName(name)
+                .configurationKeys(keys.length == 0 ? null : List.of(keys)));
+        return new DescribeConfigsRequest().resources(resources.toList());
+    }
+
+    private List<DescribeConfigsResult> ask(Type type, Collection<String> names, DescribeConfigsRequest request) {
         DescribeConfigsResponse response = isOneBroker(type, names)
                 ? client.ask(Integer.parseInt(names.iterator().next()), request)
                 : client.ask(request);
-        response.results().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
         return response.results();
     }
 
@@ -102,6 +155,15 @@ public final class ConfigAdmin {
     /** Like {@link #alter}, for a client of controllers: the active one also stores the settings of a broker. */
     public void alterAtController(Type type, String name, Map<String, String> changes) {
         check(client.ask(request(type, name, changes)));
+    }
+
+    /** Like {@link #alter}, for several topics in one request. The caller checks the error of each. */
+    public List<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> alterTopics(
+            Collection<String> names, Function<String, Map<String, String>> changes) {
+        var all = new IncrementalAlterConfigsRequest();
+        names.forEach(name -> all.resources()
+                .addAll(request(Type.TOPIC, name, changes.apply(name)).resources()));
+        return client.<IncrementalAlterConfigsResponse>ask(all).responses();
     }
 
     private static IncrementalAlterConfigsRequest request(Type type, String name, Map<String, String> changes) {

@@ -70,10 +70,11 @@ final class Connection implements AutoCloseable {
         this.clientId = clientId;
         this.setupMs = setupMs;
         this.security = security;
-        var greeting =
-                new ApiVersionsRequest().clientSoftwareName("barnabas-tool").clientSoftwareVersion("1");
         handshake = new Handshake(
-                greeting, GREETING_VERSION, address.host(), security.mechanism().orElse(null));
+                greeting(),
+                GREETING_VERSION,
+                address.host(),
+                security.mechanism().orElse(null));
         step = handshake.first();
         try {
             var candidates = List.of(InetAddress.getAllByName(address.host()));
@@ -82,6 +83,10 @@ final class Connection implements AutoCloseable {
         } catch (UnknownHostException e) {
             failure = "there is no host with this name";
         }
+    }
+
+    static ApiVersionsRequest greeting() {
+        return new ApiVersionsRequest().clientSoftwareName("barnabas-tool").clientSoftwareVersion("1");
     }
 
     HostPort address() {

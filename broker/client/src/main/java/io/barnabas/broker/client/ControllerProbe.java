@@ -1,12 +1,10 @@
 package io.barnabas.broker.client;
 
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -59,10 +57,7 @@ final class ControllerProbe implements AutoCloseable {
         }
         if (question == null) {
             connection = network.open(broker);
-            var quorum = new DescribeQuorumRequest.TopicData()
-                    .topicName("__cluster_metadata")
-                    .partitions(List.of(new DescribeQuorumRequest.PartitionData()));
-            question = connection.send(new DescribeQuorumRequest().topics(List.of(quorum)), Client.REQUEST_TIMEOUT_MS);
+            question = connection.send(ClusterAdmin.quorumRequest(), Client.REQUEST_TIMEOUT_MS);
         }
         if (question.isDone() && question.failure() == null && !wasNotForwarded()) {
             askAgainLater();

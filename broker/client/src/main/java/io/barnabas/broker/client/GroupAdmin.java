@@ -2,10 +2,11 @@ package io.barnabas.broker.client;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.barnabas.protocol.ApiException;
@@ -18,20 +19,128 @@ import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.DescribeGroupsRequest;
 import io.barnabas.protocol.message.DescribeGroupsResponse;
 import io.barnabas.protocol.message.DescribeGroupsResponse.DescribedGroupMember;
+import io.barnabas.protocol.message.HeartbeatRequest;
+import io.barnabas.protocol.message.HeartbeatResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
+import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.OffsetDeleteRequest;
 import io.barnabas.protocol.message.OffsetDeleteResponse;
 
 /** Lists, describes and deletes consumer groups and classic groups. All methods throw ApiException with the broker's error message. */
 public final class GroupAdmin {
     private static final String CONSUMERS = "consumer";
+    private static final List<String> OFFSETS_TOPIC = List.of("__consumer_offsets");
 
     private final Client client;
+    private final CoordinatorRoutes routes;
 
     public GroupAdmin(Client client) {
         this.client = client;
+        routes = new CoordinatorRoutes(client);
+    }
+
+    /** Its calls need no look-up for the groups that this object has listed. */
+    public OffsetAdmin offsets() {
+        return new OffsetAdmin(client, new AdminDriver<>(client, routes));
+    }
+
+    /** What the members of groups read. Groups that read no topics, such as those of Kafka Connect, are left out. */
+    public AdminResults<String, GroupReaders> readers(Collection<ListedGroup> groups) {
+        return GroupReaders.of(new AdminDriver<>(client, routes), groups);
+    }
+
+    /** What one broker lists. The caller checks the error. */
+    public ListGroupsResponse listAt(int broker) {
+        return client.ask(broker, new ListGroupsRequest());
+    }
+
+    /** What each of the brokers that answer lists, in one attempt. The caller checks the errors. */
+    public SortedMap<Integer, ListGroupsResponse> listAt(Collection<Integer> brokers) {
+        SortedMap<Integer, ListGroupsResponse> lists = client.askEach(brokers, id -> new ListGroupsRequest());
+        lists.forEach((broker, list) -> list.groups().forEach(group -> routes.learn(group.groupId(), broker)));
+        return lists;
+    }
+
+    /**
+     * Lists all groups that may be described. A broker says nothing about the groups that it has just lost or not yet
+     * got, so a list counts only if all coordinators were in their places before it and after it.
+     */
+    public SortedMap<String, ListedGroup> listComplete() {
+        var retries = client.retryFor(RetryWindow.USUAL_MS);
+        Optional<String> trouble;
+        do {
+            var before = client.metadata(OFFSETS_TOPIC);
+            var brokers = before.brokers().stream()
+                    .map(broker -> broker.nodeId())
+                    .sorted()
+                    .toList();
+            var lists = listAt(brokers);
+            trouble = brokers.stream()
+                    .flatMap(id -> trouble(id, lists.get(id)).stream())
+                    .findFirst();
+            if (trouble.isEmpty() && isSettled(before, client.metadata(OFFSETS_TOPIC))) {
+                SortedMap<String, ListedGroup> groups = new TreeMap<>();
+                lists.values().forEach(list -> list.groups().forEach(group -> groups.put(group.groupId(), group)));
+                return groups;
+            }
+        } while (retries.another());
+        throw new ApiException(
+                ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                "The groups cannot be listed: " + trouble.orElse("some of them have no coordinator."));
+    }
+
+    private static Optional<String> trouble(int broker, ListGroupsResponse list) {
+        if (list == null) {
+            return Optional.of("broker " + broker + " does not answer.");
+        }
+        var error = ErrorCode.of(list.errorCode());
+        if (error != ErrorCode.NONE && !Errors.isTemporary(error)) {
+            throw new ApiException(error, "The groups cannot be listed: " + error.message());
+        }
+        return error == ErrorCode.NONE ? Optional.empty() : Optional.of(error.message());
+    }
+
+    /** Without the right to describe the topic of the offsets, there are no partitions to compare. */
+    private static boolean isSettled(MetadataResponse before, MetadataResponse after) {
+        var leaders = leaders(before);
+        return leaders.equals(leaders(after))
+                && before.brokers().stream()
+                        .map(broker -> broker.nodeId())
+                        .toList()
+                        .containsAll(leaders.values());
+    }
+
+    private static Map<Integer, Integer> leaders(MetadataResponse response) {
+        Map<Integer, Integer> leaders = new HashMap<>();
+        response.topics().forEach(topic -> topic.partitions()
+                .forEach(partition -> leaders.put(partition.partitionIndex(), partition.leaderId())));
+        return leaders;
+    }
+
+    /** Those of a broker's groups that the user may not describe. */
+    public List<String> hiddenAt(int broker, List<ListedGroup> groups) {
+        var ids = groups.stream().map(ListedGroup::groupId).toList();
+        return RequestPortions.of(ids, CoordinatorRoutes.GROUPS_AT_ONCE).stream()
+                .<DescribeGroupsResponse>map(some -> client.ask(broker, new DescribeGroupsRequest().groups(some)))
+                .flatMap(response -> response.groups().stream())
+                .filter(group -> group.errorCode() == ErrorCode.GROUP_AUTHORIZATION_FAILED.code())
+                .map(group -> group.groupId())
+                .toList();
+    }
+
+    /**
+     * Whether the user has READ on a group; empty if no broker answers. DescribeGroups names no operations for a new
+     * group. A heartbeat of no member changes nothing, and any broker checks READ before all else.
+     */
+    public Optional<Boolean> mayRead(String group, List<Integer> brokers) {
+        var heartbeat = new HeartbeatRequest().groupId(group).generationId(-1).memberId("");
+        return brokers.stream()
+                .flatMap(
+                        broker -> client.<HeartbeatResponse>askEach(List.of(broker), id -> heartbeat).values().stream())
+                .findFirst()
+                .map(answer -> answer.errorCode() != ErrorCode.GROUP_AUTHORIZATION_FAILED.code());
     }
 
     /**
@@ -169,13 +278,14 @@ public final class GroupAdmin {
      * @throws ApiException if the group as a whole cannot be changed
      */
     public Map<TopicPartition, ErrorCode> deleteOffsets(String group, Collection<TopicPartition> partitions) {
-        Map<String, OffsetDeleteRequest.OffsetDeleteRequestTopic> topics = new LinkedHashMap<>();
-        partitions.forEach(partition -> topics.computeIfAbsent(
-                        partition.topic(), name -> new OffsetDeleteRequest.OffsetDeleteRequestTopic().name(name))
-                .partitions()
-                .add(new OffsetDeleteRequest.OffsetDeleteRequestPartition().partitionIndex(partition.partition())));
+        var topics = PartitionRequests.byTopic(
+                partitions,
+                each -> new OffsetDeleteRequest.OffsetDeleteRequestPartition().partitionIndex(each.partition()),
+                (name, parts) -> new OffsetDeleteRequest.OffsetDeleteRequestTopic()
+                        .name(name)
+                        .partitions(parts));
         OffsetDeleteResponse response = client.askCoordinator(
-                group, new OffsetDeleteRequest().groupId(group).topics(new ArrayList<>(topics.values())));
+                group, new OffsetDeleteRequest().groupId(group).topics(topics));
         Client.check(response.errorCode(), null);
         Map<TopicPartition, ErrorCode> outcomes = new TreeMap<>();
         response.topics().forEach(topic -> topic.partitions()

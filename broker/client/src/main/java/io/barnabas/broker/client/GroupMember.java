@@ -145,14 +145,14 @@ public final class GroupMember implements RecordSource {
     }
 
     private void commitAtLast() {
-        var retries = Deadline.in(FAREWELL_MS);
+        var retries = client.retryFor(FAREWELL_MS);
         while (true) {
             try {
                 run(Client.Limits.once(FAREWELL_MS), membership::commit);
                 return;
             } catch (ApiException e) {
                 boolean mayWork = Errors.isTemporary(e.error()) || e.error() == ErrorCode.STALE_MEMBER_EPOCH;
-                if (!mayWork || !client.patience().pause(retries)) {
+                if (!mayWork || !retries.another()) {
                     throw new ApiException(
                             e.error(),
                             "The last offsets of group " + settings.group() + " were not committed, so it will get"

@@ -1,6 +1,5 @@
 package io.barnabas.broker.client;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,9 +8,8 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.message.OffsetCommitRequest;
-import io.barnabas.protocol.message.OffsetCommitResponse;
 import io.barnabas.protocol.message.OffsetFetchRequest;
+import io.barnabas.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.barnabas.protocol.message.OffsetFetchResponse;
 
 /** The committed offsets of a group. */
@@ -50,20 +48,17 @@ public final class GroupOffsets {
 
     /** The committed offsets of some partitions, for a member; those without one are left out. */
     Map<TopicPartition, Long> committed(String memberId, int epoch, Collection<TopicPartition> partitions) {
-        Map<String, OffsetFetchRequest.OffsetFetchRequestTopics> wanted = new LinkedHashMap<>();
-        for (var partition : partitions) {
-            wanted.computeIfAbsent(partition.topic(), name -> new OffsetFetchRequest.OffsetFetchRequestTopics()
-                            .name(name)
-                            .topicId(topics.id(name)))
-                    .partitionIndexes()
-                    .add(partition.partition());
-        }
+        var wanted = PartitionRequests.byTopic(
+                partitions, TopicPartition::partition, (name, indexes) -> new OffsetFetchRequestTopics()
+                        .name(name)
+                        .topicId(topics.id(name))
+                        .partitionIndexes(indexes));
         return fetch(
                 new OffsetFetchRequest.OffsetFetchRequestGroup()
                         .groupId(group)
                         .memberId(memberId)
                         .memberEpoch(epoch)
-                        .topics(new ArrayList<>(wanted.values())),
+                        .topics(wanted),
                 OffsetFetchResponse.OffsetFetchResponsePartitions::committedOffset);
     }
 
@@ -95,25 +90,12 @@ public final class GroupOffsets {
     /** @param leaderEpochs the leader epochs of the last records that were read, where they are known */
     void commit(
             String memberId, int epoch, Map<TopicPartition, Long> offsets, Map<TopicPartition, Integer> leaderEpochs) {
-        Map<String, OffsetCommitRequest.OffsetCommitRequestTopic> byTopic = new LinkedHashMap<>();
-        offsets.forEach((partition, offset) -> byTopic.computeIfAbsent(
-                        partition.topic(), name -> new OffsetCommitRequest.OffsetCommitRequestTopic()
-                                .name(name)
-                                .topicId(topics.id(name)))
-                .partitions()
-                .add(new OffsetCommitRequest.OffsetCommitRequestPartition()
-                        .partitionIndex(partition.partition())
-                        .committedOffset(offset)
-                        .committedLeaderEpoch(leaderEpochs.getOrDefault(partition, NO_EPOCH))
-                        .committedMetadata("")));
-        OffsetCommitResponse response = client.askCoordinator(
-                group,
-                new OffsetCommitRequest()
-                        .groupId(group)
-                        .generationIdOrMemberEpoch(epoch)
-                        .memberId(memberId)
-                        .topics(new ArrayList<>(byTopic.values())));
-        response.topics()
-                .forEach(topic -> topic.partitions().forEach(partition -> Client.check(partition.errorCode(), null)));
+        Map<TopicPartition, CommittedPosition> commits = new LinkedHashMap<>();
+        offsets.forEach((partition, offset) -> commits.put(
+                partition, new CommittedPosition(offset, leaderEpochs.getOrDefault(partition, NO_EPOCH), "")));
+        var request = OffsetAdmin.commitRequest(group, commits, topics::id)
+                .generationIdOrMemberEpoch(epoch)
+                .memberId(memberId);
+        Client.check(OffsetAdmin.firstError(client.askCoordinator(group, request)), null);
     }
 }

@@ -13,7 +13,6 @@ import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.broker.client.balance.PartitionState;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
 
 /** Reads from a cluster what the planner needs. */
@@ -70,9 +69,7 @@ public final class Layouts {
 
     /** The brokers that are registered, also fenced ones. */
     public List<DescribeClusterResponse.DescribeClusterBroker> registered() {
-        DescribeClusterResponse cluster = client.ask(new DescribeClusterRequest().includeFencedBrokers(true));
-        Client.check(cluster.errorCode(), cluster.errorMessage());
-        return cluster.brokers();
+        return client.cluster().registered().brokers();
     }
 
     /** A topic on a disk that the metadata lacks is new, deleted or hidden from this user. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /**
  * Keeps the leaders of some topics up to date without ever waiting. Writers and readers go on with the partitions that
@@ -17,8 +18,7 @@ import io.barnabas.protocol.message.MetadataResponse;
  */
 final class Leaders {
     private static final int MAX_AGE_MS = 5_000;
-    private static final int MIN_PAUSE_MS = 50;
-    private static final int MAX_PAUSE_MS = 1_000;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 1_000);
     /** A broker that hangs must not hide for long that its partitions have new leaders. */
     private static final int RESPONSE_MS = 10_000;
 
@@ -31,7 +31,7 @@ final class Leaders {
     private Exchange<MetadataResponse> lookUp;
     private Deadline expiry = Deadline.in(MAX_AGE_MS);
     private Deadline pause = Deadline.now();
-    private int pauseMs = MIN_PAUSE_MS;
+    private long pauseMs;
     private boolean isStale;
     private int failures;
     private String outage;
@@ -106,7 +106,7 @@ final class Leaders {
         }
         if (lookUp == null && pause.hasPassed() && (isStale || expiry.hasPassed())) {
             // The pauses grow as long as each look-up is followed by new doubts.
-            pauseMs = isStale ? Math.min(MAX_PAUSE_MS, pauseMs * 3 / 2) : MIN_PAUSE_MS;
+            pauseMs = BACKOFF.after(isStale ? pauseMs : 0);
             pause = Deadline.in(pauseMs);
             isStale = false;
             var request = Client.metadataRequest(watchesAll ? null : List.copyOf(watched), creates);

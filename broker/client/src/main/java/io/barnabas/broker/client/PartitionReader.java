@@ -27,8 +27,6 @@ import io.barnabas.protocol.wire.ApiMessage;
  * from its first record.
  */
 public final class PartitionReader implements RecordSource {
-    /** The epoch of a request that begins no fetch session. */
-    private static final int NO_SESSION = -1;
 
     /** Receives the records. */
     @FunctionalInterface
@@ -163,7 +161,10 @@ public final class PartitionReader implements RecordSource {
                 names.put(id(position.partition().topic()), position.partition().topic());
             }
         }
-        var request = times.isEmpty() ? fetch(ready, maxWaitMs) : Topics.listOffsets(times, settings.committed());
+        var request = times.isEmpty()
+                ? fetch(ready, maxWaitMs)
+                : PartitionRequests.listOffsets(
+                        times.keySet(), times::get, any -> PartitionRequests.NO_EPOCH, settings.committed());
         int responseMs = (int) Math.min(Integer.MAX_VALUE, (long) client.responseMs() + maxWaitMs);
         byLeader.put(
                 leader, new Request(client.nodes().to(leader, Lane.RECORDS).send(request, responseMs), asked, names));
@@ -174,26 +175,16 @@ public final class PartitionReader implements RecordSource {
     }
 
     private FetchRequest fetch(List<ReadPosition> ready, int maxWaitMs) {
-        Map<String, FetchRequest.FetchTopic> wanted = new LinkedHashMap<>();
-        for (var position : ready) {
-            wanted.computeIfAbsent(
-                            position.partition().topic(),
-                            name -> new FetchRequest.FetchTopic().topic(name).topicId(id(name)))
-                    .partitions()
-                    .add(new FetchRequest.FetchPartition()
-                            .partition(position.partition().partition())
-                            .currentLeaderEpoch(-1)
-                            .fetchOffset(position.offset())
-                            .logStartOffset(-1)
-                            .partitionMaxBytes(settings.maxPartitionBytes()));
-        }
-        return new FetchRequest()
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        ready.forEach(position -> offsets.put(position.partition(), position.offset()));
+        return PartitionRequests.fetch(
+                        offsets.keySet(),
+                        offsets::get,
+                        any -> settings.maxPartitionBytes(),
+                        this::id,
+                        settings.committed())
                 .maxWaitMs(maxWaitMs)
-                .minBytes(1)
-                .maxBytes(settings.maxBytes())
-                .isolationLevel((byte) (settings.committed() ? 1 : 0))
-                .sessionEpoch(NO_SESSION)
-                .topics(new ArrayList<>(wanted.values()));
+                .maxBytes(settings.maxBytes());
     }
 
     /** Handles the oldest request that is done, and returns whether there was one. */
@@ -216,8 +207,8 @@ public final class PartitionReader implements RecordSource {
             if (request.exchange().response() instanceof FetchResponse records) {
                 take(request, records, sink);
             } else {
-                take(request, Topics.read((ListOffsetsResponse)
-                        request.exchange().response()));
+                var offsets = (ListOffsetsResponse) request.exchange().response();
+                take(request, PartitionRequests.readOffsets(offsets, new AdminResults<>()));
             }
         } finally {
             for (var position : request.asked().values()) {
@@ -228,7 +219,7 @@ public final class PartitionReader implements RecordSource {
         }
     }
 
-    private void take(Request request, Topics.Offsets offsets) {
+    private void take(Request request, AdminResults<TopicPartition, Long> offsets) {
         offsets.failed().forEach(PartitionReader::requireTemporary);
         offsets.found().forEach((partition, offset) -> {
             var position = request.asked().get(partition);

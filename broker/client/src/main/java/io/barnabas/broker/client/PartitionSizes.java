@@ -1,5 +1,6 @@
 package io.barnabas.broker.client;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -18,22 +19,26 @@ public final class PartitionSizes {
      * @param silent the brokers that need not be asked
      */
     public static Map<TopicPartition, Long> read(Client client, Set<Integer> silent) {
+        return of(client.brokerIds().stream()
+                .filter(id -> !silent.contains(id))
+                .<DescribeLogDirsResponse>map(id -> client.ask(id, new DescribeLogDirsRequest().topics(null)))
+                .toList());
+    }
+
+    /** The size of each partition's largest replica in these directories. */
+    public static Map<TopicPartition, Long> of(Collection<DescribeLogDirsResponse> logDirs) {
         Map<TopicPartition, Long> sizesBytes = new HashMap<>();
-        for (var broker : client.brokers()) {
-            if (silent.contains(broker.nodeId())) {
-                continue;
-            }
-            DescribeLogDirsResponse response = client.ask(broker.nodeId(), new DescribeLogDirsRequest().topics(null));
-            for (var dir : response.results()) {
-                for (var topic : dir.topics()) {
-                    topic.partitions()
-                            .forEach(partition -> sizesBytes.merge(
-                                    new TopicPartition(topic.name(), partition.partitionIndex()),
-                                    partition.partitionSize(),
-                                    Math::max));
-                }
-            }
-        }
+        logDirs.stream()
+                .flatMap(response -> response.results().stream())
+                .flatMap(dir -> dir.topics().stream())
+                .forEach(topic -> {
+                    for (var each : topic.partitions()) {
+                        sizesBytes.merge(
+                                new TopicPartition(topic.name(), each.partitionIndex()),
+                                each.partitionSize(),
+                                Math::max);
+                    }
+                });
         return sizesBytes;
     }
 }

@@ -4,6 +4,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -14,18 +15,19 @@ final class Patience {
     /** After this part of the time for a response, the user learns what the program is waiting for. */
     private static final int QUIET_PART = 8;
 
-    private final Network network;
+    private final ClientClock clock;
     private Client.Limits limits;
     private Consumer<String> notices = notice -> {};
     private BooleanSupplier givesUp = () -> false;
+    private UnaryOperator<String> wording = UnaryOperator.identity();
     /** The end of the call that is running; null between calls. */
-    private Deadline end;
+    private Long endMs;
 
     private Deadline quotasEnd = Deadline.never();
     private Connection announced;
 
-    Patience(Network network, Client.Limits limits) {
-        this.network = network;
+    Patience(ClientClock clock, Client.Limits limits) {
+        this.clock = clock;
         this.limits = limits;
     }
 
@@ -47,6 +49,14 @@ final class Patience {
 
     void waitForQuotasUntil(Deadline deadline) {
         quotasEnd = deadline;
+    }
+
+    void rewordFailures(UnaryOperator<String> newWording) {
+        wording = newWording;
+    }
+
+    ApiException reworded(ApiException failure) {
+        return new ApiException(failure.error(), wording.apply(failure.getMessage()));
     }
 
     void tell(String notice) {
@@ -75,30 +85,32 @@ final class Patience {
      * @param survives whether an error is worth another attempt
      */
     <T> T retrying(Supplier<T> attempt, Predicate<T> repeats, Predicate<ErrorCode> survives) {
-        if (end != null) {
+        if (endMs != null) {
             return attempt.get();
         }
-        end = Deadline.in(limits.callMs());
+        endMs = clock.nowMs() + limits.callMs();
         try {
             return attempts(attempt, repeats, survives);
+        } catch (ApiException e) {
+            throw reworded(e);
         } finally {
-            end = null;
+            endMs = null;
         }
     }
 
     private <T> T attempts(Supplier<T> attempt, Predicate<T> repeats, Predicate<ErrorCode> survives) {
-        var retries = Deadline.in(limits.retryMs());
-        var connects = Deadline.in(limits.connectMs());
+        long retriesEndMs = clock.nowMs() + limits.retryMs();
+        long connectsEndMs = clock.nowMs() + limits.connectMs();
         boolean hasTold = false;
         while (true) {
             try {
                 T result = attempt.get();
-                if (!repeats.test(result) || !pause(retries)) {
+                if (!repeats.test(result) || !pause(retriesEndMs)) {
                     return result;
                 }
             } catch (ApiException e) {
                 boolean isAlone = e.error() == ErrorCode.BROKER_NOT_AVAILABLE;
-                if (!survives.test(e.error()) || !pause(isAlone ? connects : retries)) {
+                if (!survives.test(e.error()) || !pause(isAlone ? connectsEndMs : retriesEndMs)) {
                     throw e;
                 }
                 if (!hasTold && (isAlone || e.error() == ErrorCode.NOT_CONTROLLER)) {
@@ -111,22 +123,19 @@ final class Patience {
     }
 
     /** Waits a moment before the next attempt, and returns whether there is time for it. */
-    boolean pause(Deadline retries) {
-        var pause = Deadline.in(PAUSE_MS);
-        if (retries.hasPassed()) {
+    private boolean pause(long untilMs) {
+        if (clock.nowMs() >= untilMs) {
             return false;
         }
-        while (!pause.hasPassed() && !isOver()) {
-            network.poll(pause.leftMs(PAUSE_MS));
-        }
-        return !isOver();
+        clock.pause(PAUSE_MS);
+        return !isOver() && !clock.isInterrupted();
     }
 
     /**
      * Begins a wait. Each test of the result waits a moment for a connection, and is false if the time is over. It
      * throws if a quota would hold the connection up for too long.
      */
-    Predicate<Connection> waiting() {
+    Predicate<Connection> waiting(Network network) {
         var quiet = Deadline.in(limits.responseMs() / QUIET_PART);
         return connection -> {
             if (isOver()) {
@@ -159,7 +168,7 @@ final class Patience {
         }
     }
 
-    private boolean isOver() {
-        return (end != null && end.hasPassed()) || givesUp.getAsBoolean();
+    boolean isOver() {
+        return (endMs != null && clock.nowMs() >= endMs) || givesUp.getAsBoolean();
     }
 }

@@ -42,10 +42,19 @@ public final class Reassignments {
     }
 
     public Map<TopicPartition, Ongoing> list() {
-        ListPartitionReassignmentsResponse response = client.ask(new ListPartitionReassignmentsRequest()
+        var response = describe();
+        Client.check(response.errorCode(), response.errorMessage());
+        return ongoing(response);
+    }
+
+    /** For callers that go on after a refusal. */
+    public ListPartitionReassignmentsResponse describe() {
+        return client.ask(new ListPartitionReassignmentsRequest()
                 .timeoutMs(Client.REQUEST_TIMEOUT_MS)
                 .topics(null));
-        Client.check(response.errorCode(), response.errorMessage());
+    }
+
+    public static Map<TopicPartition, Ongoing> ongoing(ListPartitionReassignmentsResponse response) {
         Map<TopicPartition, Ongoing> all = new TreeMap<>();
         for (var topic : response.topics()) {
             for (var partition : topic.partitions()) {

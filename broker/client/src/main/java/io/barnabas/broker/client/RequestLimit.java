@@ -25,13 +25,11 @@ final class RequestLimit {
 
     private long ask() {
         try {
-            return client.brokers().stream()
+            return client.brokerIds().stream()
                     .limit(1)
-                    .map(broker -> List.of(Integer.toString(broker.nodeId())))
-                    .flatMap(id -> new ConfigAdmin(client).describe(ConfigAdmin.Type.BROKER, id, false).stream())
-                    .flatMap(result -> result.configs().stream())
-                    .filter(config -> config.name().equals(KEY))
-                    .mapToLong(config -> Long.parseLong(config.value()))
+                    .map(id -> client.configs().values(ConfigAdmin.Type.BROKER, List.of(id.toString()), KEY))
+                    .flatMap(values -> values.values().stream())
+                    .mapToLong(Long::parseLong)
                     .findFirst()
                     .orElse(Long.MAX_VALUE);
         } catch (ApiException | NumberFormatException e) {

@@ -39,7 +39,7 @@ public final class ShareOffsets {
     }
 
     /** A request for all partitions of groups that have the same coordinator. */
-    public static DescribeShareGroupOffsetsRequest request(Collection<String> groups) {
+    static DescribeShareGroupOffsetsRequest request(Collection<String> groups) {
         return new DescribeShareGroupOffsetsRequest()
                 .groups(groups.stream()
                         .map(id -> new DescribeShareGroupOffsetsRequestGroup()
@@ -49,7 +49,7 @@ public final class ShareOffsets {
     }
 
     /** Reads one group of the response to a {@link #request}. */
-    public static Map<TopicPartition, Stored> read(DescribeShareGroupOffsetsResponseGroup answer) {
+    static Map<TopicPartition, Stored> read(DescribeShareGroupOffsetsResponseGroup answer) {
         Map<TopicPartition, Stored> stored = new TreeMap<>();
         for (var topic : answer.topics()) {
             for (var partition : topic.partitions()) {

@@ -5,12 +5,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
-import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.NodeReportRequest;
-import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.SharePartitionReport;
 
 /**
@@ -52,9 +49,7 @@ public record ShareProgress(
             member.assignment().forEach(partition -> readers.merge(partition, 1, Integer::sum));
         }
         readers.keySet().forEach(partition -> stored.putIfAbsent(partition, ShareOffsets.Stored.UNKNOWN));
-        Map<TopicPartition, Long> latest = new HashMap<>();
-        stored.keySet().forEach(partition -> latest.put(partition, Topics.LATEST));
-        var ends = topics.offsetsNow(latest, false).found();
+        var ends = new PartitionAdmin(client, topics).offsetsNow(stored.keySet(), Topics.LATEST);
         var reports = reports(client, group.id(), stored.keySet());
         var all = new ArrayList<ShareProgress>();
         stored.forEach((partition, offsets) -> {
@@ -92,14 +87,8 @@ public record ShareProgress(
                             new TopicPartition(topic.name(), partition.partitionIndex()), partition.leaderId()));
         }
         var request = new NodeReportRequest().groupId(group).includeSharePartitions(true);
-        Map<Integer, NodeReportRequest> requests = new TreeMap<>();
-        leaders.values().forEach(leader -> requests.put(leader, request));
         Map<TopicPartition, SharePartitionReport> reports = new HashMap<>();
-        client.askAll(requests).forEach((broker, message) -> {
-            var response = (NodeReportResponse) message;
-            if (response.errorCode() != ErrorCode.NONE.code()) {
-                return;
-            }
+        client.reports().askEach(leaders.values(), request).forEach((broker, response) -> {
             Map<TopicPartition, SharePartitionReport> loaded = new HashMap<>();
             response.sharePartitions()
                     .forEach(report -> loaded.put(new TopicPartition(report.topicName(), report.partition()), report));

@@ -12,14 +12,17 @@ final class TopicLayout {
 
     private final MetadataResponseTopic topic;
     private final int[] leaders;
+    private final int[] epochs;
 
     TopicLayout(MetadataResponseTopic topic) {
         this.topic = topic;
         leaders = new int[topic.partitions().size()];
+        epochs = new int[leaders.length];
         Arrays.fill(leaders, NO_LEADER);
         for (var partition : topic.partitions()) {
             if (has(partition.partitionIndex())) {
                 leaders[partition.partitionIndex()] = partition.leaderId();
+                epochs[partition.partitionIndex()] = partition.leaderEpoch();
             }
         }
     }
@@ -50,6 +53,10 @@ final class TopicLayout {
 
     int leader(int partition) {
         return has(partition) ? leaders[partition] : NO_LEADER;
+    }
+
+    int leaderEpoch(int partition) {
+        return epochs[partition];
     }
 
     /** The error of a partition for which no broker has answered. */

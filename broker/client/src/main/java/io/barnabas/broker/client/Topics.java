@@ -14,10 +14,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.message.ListOffsetsRequest;
-import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
-import io.barnabas.protocol.wire.ApiMessage;
 
 /** Looks up topics and the offsets of their partitions. It caches the topics until a leader has changed. */
 public final class Topics {
@@ -25,9 +22,6 @@ public final class Topics {
     public static final long EARLIEST = -2;
     /** The time with which {@link #offsets} returns the end of a partition. */
     public static final long LATEST = -1;
-
-    /** The offsets of some partitions, and why the others have none. */
-    public record Offsets(Map<TopicPartition, Long> found, Map<TopicPartition, ErrorCode> failed) {}
 
     private final Client client;
     private final Map<String, MetadataResponseTopic> known = new HashMap<>();
@@ -66,7 +60,7 @@ public final class Topics {
      * @throws ApiException with UNKNOWN_TOPIC_OR_PARTITION if it does not exist, or another permanent error
      */
     public MetadataResponseTopic ready(String name, boolean create) {
-        var retries = Deadline.in(client.retryMs());
+        var retries = client.retryFor(client.retryMs());
         while (true) {
             var topic = client.metadata(List.of(name), create).topics().get(0);
             var error = ErrorCode.of(topic.errorCode());
@@ -77,7 +71,7 @@ public final class Topics {
             if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !create) {
                 throw missing(name);
             }
-            if (!Errors.isAboutLeaders(error) || !client.patience().pause(retries)) {
+            if (!Errors.isAboutLeaders(error) || !retries.another()) {
                 throw unusable(name, error);
             }
         }
@@ -169,52 +163,24 @@ public final class Topics {
     }
 
     /** Looks up offsets, and retries until the client's time is over for partitions whose leader does not answer. */
-    public Offsets offsetsOrErrors(Map<TopicPartition, Long> times, boolean committed) {
-        var all = new Offsets(new TreeMap<>(), new TreeMap<>());
-        var retries = Deadline.in(client.retryMs());
-        Map<TopicPartition, Long> left = new LinkedHashMap<>(times);
-        do {
-            var attempt = offsetsNow(left, committed);
-            all.found().putAll(attempt.found());
-            all.failed().keySet().removeAll(left.keySet());
-            all.failed().putAll(attempt.failed());
-            left.keySet().removeIf(partition -> !mayAnswerLater(attempt.failed().get(partition)));
-        } while (!left.isEmpty() && client.patience().pause(retries));
-        return all;
-    }
-
-    /** A partition that the cluster does not have is not worth waiting for. */
-    private static boolean mayAnswerLater(ErrorCode error) {
-        return error != null && Errors.isTemporary(error) && error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    public AdminResults<TopicPartition, Long> offsetsOrErrors(Map<TopicPartition, Long> times, boolean committed) {
+        return new PartitionAdmin(client, this).offsets(times, committed, client.retryMs());
     }
 
     /** Looks up offsets in one attempt. A partition without a leader fails at once. */
-    public Offsets offsetsNow(Map<TopicPartition, Long> times, boolean committed) {
-        var offsets = new Offsets(new TreeMap<>(), new TreeMap<>());
-        var layouts = layouts(times.keySet());
-        Map<Integer, Map<TopicPartition, Long>> byLeader = new TreeMap<>();
-        times.forEach((partition, time) -> {
-            var layout = layouts.get(partition.topic());
-            offsets.failed().put(partition, layout.whyNoAnswer(partition.partition()));
-            byLeader.computeIfAbsent(layout.leader(partition.partition()), leader -> new LinkedHashMap<>())
-                    .put(partition, time);
-        });
-        Map<Integer, ListOffsetsRequest> requests = new TreeMap<>();
-        byLeader.forEach((leader, part) -> requests.put(leader, listOffsets(part, committed)));
-        for (var response : askAll(requests).values()) {
-            var answered = read((ListOffsetsResponse) response);
-            offsets.found().putAll(answered.found());
-            offsets.failed().putAll(answered.failed());
-        }
-        offsets.failed().keySet().removeAll(offsets.found().keySet());
-        offsets.failed().keySet().forEach(partition -> known.remove(partition.topic()));
-        return offsets;
+    public AdminResults<TopicPartition, Long> offsetsNow(Map<TopicPartition, Long> times, boolean committed) {
+        return new PartitionAdmin(client, this).offsets(times, committed, 0);
     }
 
-    private Map<String, TopicLayout> layouts(Collection<TopicPartition> partitions) {
+    void forget(String name) {
+        known.remove(name);
+    }
+
+    /** Looks up those of the topics that are not in the cache. */
+    Map<String, TopicLayout> layouts(Collection<String> names) {
         Map<String, TopicLayout> layouts = new HashMap<>();
         List<String> unknown = new ArrayList<>();
-        partitions.stream().map(TopicPartition::topic).distinct().forEach(name -> cached(name)
+        names.forEach(name -> cached(name)
                 .ifPresentOrElse(topic -> layouts.put(name, new TopicLayout(topic)), () -> unknown.add(name)));
         if (!unknown.isEmpty()) {
             for (var topic : client.metadata(unknown, false).topics()) {
@@ -223,50 +189,5 @@ public final class Topics {
             }
         }
         return layouts;
-    }
-
-    static ListOffsetsRequest listOffsets(Map<TopicPartition, Long> times, boolean committed) {
-        Map<String, ListOffsetsRequest.ListOffsetsTopic> topics = new LinkedHashMap<>();
-        times.forEach((partition, time) -> topics.computeIfAbsent(
-                        partition.topic(), name -> new ListOffsetsRequest.ListOffsetsTopic().name(name))
-                .partitions()
-                .add(new ListOffsetsRequest.ListOffsetsPartition()
-                        .partitionIndex(partition.partition())
-                        .currentLeaderEpoch(-1)
-                        .timestamp(time)));
-        return new ListOffsetsRequest()
-                .replicaId(-1)
-                .isolationLevel((byte) (committed ? 1 : 0))
-                .topics(new ArrayList<>(topics.values()));
-    }
-
-    static Offsets read(ListOffsetsResponse response) {
-        var offsets = new Offsets(new HashMap<>(), new HashMap<>());
-        for (var topic : response.topics()) {
-            for (var answer : topic.partitions()) {
-                var partition = new TopicPartition(topic.name(), answer.partitionIndex());
-                if (answer.errorCode() == ErrorCode.NONE.code()) {
-                    offsets.found().put(partition, answer.offset());
-                } else if (answer.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
-                    // Another broker has named this one as the leader, so it has not heard of a new partition yet.
-                    offsets.failed().put(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-                } else {
-                    offsets.failed().put(partition, ErrorCode.of(answer.errorCode()));
-                }
-            }
-        }
-        return offsets;
-    }
-
-    /**
-     * Sends a request to each of several brokers and collects the responses. A broker that does not answer is left out,
-     * and the leaders of its partitions are looked up again.
-     */
-    public Map<Integer, ApiMessage> askAll(Map<Integer, ? extends ApiMessage> requests) {
-        var responses = client.askAll(requests);
-        if (responses.size() < requests.size()) {
-            known.clear();
-        }
-        return responses;
     }
 }

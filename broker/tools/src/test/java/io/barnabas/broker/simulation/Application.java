@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.Committed;
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.OffsetCommitRequest;
 import io.barnabas.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What goes on beside a migration: a producer writes, and a group commits what it has read. */
 final class Application {
-    private static final Place OFFSETS = new Place("__consumer_offsets", 0);
+    private static final TopicPartition OFFSETS = new TopicPartition("__consumer_offsets", 0);
     private static final String GROUP = "readers";
     private static final long MAX_PAUSE_MS = 800;
     private static final int KEYS = 4;
@@ -35,17 +35,17 @@ final class Application {
     private final EventQueue events;
     private final Ledger ledger;
     private final Site source;
-    private final List<Place> places;
+    private final List<TopicPartition> places;
     private final LedgerProducer producer;
     private final IntSupplier coordinator;
     /** All that the source has acknowledged for the group. */
-    private final Map<Place, List<Committed>> commits = new TreeMap<>();
+    private final Map<TopicPartition, List<CommittedPosition>> commits = new TreeMap<>();
 
     private final Loop writing = new Loop(this::write);
     private final Loop reading = new Loop(done -> commit(anyPlace(), done));
 
     /** Does nothing before {@link #run}. */
-    Application(SimulatedTime time, Ledger ledger, Site source, List<Place> places) {
+    Application(SimulatedTime time, Ledger ledger, Site source, List<TopicPartition> places) {
         this.time = time;
         this.events = time.events();
         this.ledger = ledger;
@@ -99,7 +99,7 @@ final class Application {
         return producer;
     }
 
-    void use(Place place) {
+    void use(TopicPartition place) {
         places.add(place);
     }
 
@@ -116,7 +116,7 @@ final class Application {
         reading.stop();
     }
 
-    private Place anyPlace() {
+    private TopicPartition anyPlace() {
         return places.get(events.random().nextInt(places.size()));
     }
 
@@ -129,19 +129,20 @@ final class Application {
     }
 
     /** Lets the group read a partition to its end. */
-    void readAll(Place place) {
-        time.<Place>result("the group commits", done -> commit(place, () -> done.accept(place)));
+    void readAll(TopicPartition place) {
+        time.<TopicPartition>result("the group commits", done -> commit(place, () -> done.accept(place)));
     }
 
-    private void commit(Place place, Runnable done) {
-        var history = commits.computeIfAbsent(place, first -> new ArrayList<>(List.of(new Committed(-1, -1, ""))));
+    private void commit(TopicPartition place, Runnable done) {
+        var history =
+                commits.computeIfAbsent(place, first -> new ArrayList<>(List.of(new CommittedPosition(-1, -1, ""))));
         long offset = source.highWatermark(place);
         if (offset <= Math.max(0, last(history).offset())) {
             done.run();
             return;
         }
         int epoch = source.leaderLog(place).orElseThrow().epochAt(offset - 1).orElse(-1);
-        var committed = new Committed(offset, epoch, "at " + events.nowMs());
+        var committed = new CommittedPosition(offset, epoch, "at " + events.nowMs());
         var partition = new OffsetCommitRequestPartition()
                 .partitionIndex(place.partition())
                 .committedOffset(offset)
@@ -158,7 +159,7 @@ final class Application {
         });
     }
 
-    private static Committed last(List<Committed> history) {
+    private static CommittedPosition last(List<CommittedPosition> history) {
         return history.get(history.size() - 1);
     }
 
@@ -180,7 +181,7 @@ final class Application {
     }
 
     /** Asks the real coordinator. One that is cut off still has older offsets, but no group can form there. */
-    static Committed committedAt(Site site, Place place) {
+    static CommittedPosition committedAt(Site site, TopicPartition place) {
         site.ask(new FindCoordinatorRequest().key(GROUP), 3);
         var topic = new OffsetFetchRequestTopic().name(place.topic()).partitionIndexes(List.of(place.partition()));
         OffsetFetchResponse response = site.ask(
@@ -188,11 +189,11 @@ final class Application {
                 new OffsetFetchRequest().groupId(GROUP).topics(List.of(topic)),
                 7);
         var found = response.topics().get(0).partitions().get(0);
-        return new Committed(found.committedOffset(), found.committedLeaderEpoch(), found.metadata());
+        return new CommittedPosition(found.committedOffset(), found.committedLeaderEpoch(), found.metadata());
     }
 
     /** A consumer ignores a leader with a lower epoch than its position has, and rewinds if that epoch ended earlier. */
-    private static void validate(Site target, Place place, Committed position) {
+    private static void validate(Site target, TopicPartition place, CommittedPosition position) {
         assertTrue(target.partition(place).leaderEpoch() >= position.epoch(), "The leader's epoch is too low");
         var partition =
                 new OffsetForLeaderPartition().partition(place.partition()).leaderEpoch(position.epoch());

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 import io.barnabas.protocol.message.FetchRequest.FetchTopic;
@@ -38,7 +38,7 @@ final class Audit {
     }
 
     /** Checks each replica, and what a consumer reads with {@code read_committed}. The cluster must be at rest. */
-    void check(Place place) {
+    void check(TopicPartition place) {
         var expected = ledger.expected(place);
         for (int node : site.partition(place).replicas()) {
             var log = site.log(node, place).orElseThrow();
@@ -81,7 +81,7 @@ final class Audit {
     }
 
     /** Reads as a consumer does, to the high watermark. An open transaction fails the test. */
-    NavigableMap<Long, Ledger.Entry> readCommitted(Place place) {
+    NavigableMap<Long, Ledger.Entry> readCommitted(TopicPartition place) {
         var records = new TreeMap<Long, Ledger.Entry>();
         long end = site.highWatermark(place);
         for (long offset = ledger.start(place); offset < end; ) {
@@ -104,7 +104,7 @@ final class Audit {
         return records.tailMap(ledger.start(place), true);
     }
 
-    private FetchResponse.PartitionData fetch(Place place, long offset) {
+    private FetchResponse.PartitionData fetch(TopicPartition place, long offset) {
         var partition = new FetchPartition()
                 .partition(place.partition())
                 .fetchOffset(offset)

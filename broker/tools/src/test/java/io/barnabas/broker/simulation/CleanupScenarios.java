@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -64,7 +64,7 @@ final class CleanupScenarios {
     }
 
     /** Writes a record that begins a new segment, and compacts those before it. */
-    private static void compactAfter(MirrorRun run, LedgerProducer producer, Place place, String key) {
+    private static void compactAfter(MirrorRun run, LedgerProducer producer, TopicPartition place, String key) {
         run.time.pass(2 * SEGMENT_MS);
         producer.write(place, key);
         run.source.cluster.compact();
@@ -93,7 +93,7 @@ final class CleanupScenarios {
         return refuseAfterExpiry(run, run.producer(run.source), place, marker);
     }
 
-    private static void beginOutageAfterCopy(MirrorRun run, Place place) {
+    private static void beginOutageAfterCopy(MirrorRun run, TopicPartition place) {
         run.runApplication(Map.of());
         run.operator.start();
         run.awaitCopy(place);
@@ -102,7 +102,8 @@ final class CleanupScenarios {
         run.operator.findSourceIn(run.source);
     }
 
-    private static boolean refuseAfterExpiry(MirrorRun run, LedgerProducer producer, Place place, long offset) {
+    private static boolean refuseAfterExpiry(
+            MirrorRun run, LedgerProducer producer, TopicPartition place, long offset) {
         run.time.poll("the source has removed offset " + offset, () -> {
             compactAfter(run, producer, place, "filler");
             return Audit.batches(run.source.leaderLog(place).orElseThrow()).stream()
@@ -167,14 +168,14 @@ final class CleanupScenarios {
         return isOvertaken;
     }
 
-    private static void deleteBefore(MirrorRun run, Place place, long offset) {
+    private static void deleteBefore(MirrorRun run, TopicPartition place, long offset) {
         run.ledger.deleteBefore(place, offset);
         run.source.deleteRecords(place, offset);
         // An earlier crash would bring the records back, and a cut-over rightly refuses a copy without them.
         run.time.pass(UNTIL_CHECKPOINT_MS);
     }
 
-    private static boolean beginsAt(MirrorRun run, Place place, long offset) {
+    private static boolean beginsAt(MirrorRun run, TopicPartition place, long offset) {
         return run.target
                 .leaderLog(place)
                 .filter(log -> log.view().logStartOffset() == offset)

@@ -2,7 +2,7 @@ package io.barnabas.broker.simulation;
 
 import java.util.Map;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 
 /** The source changes its leader epoch during the copy. A scenario returns false if its seed missed the event. */
 final class EpochScenarios {
@@ -50,7 +50,7 @@ final class EpochScenarios {
         return arose;
     }
 
-    private static int latestEpoch(Site site, int node, Place place) {
+    private static int latestEpoch(Site site, int node, TopicPartition place) {
         return site.log(node, place).orElseThrow().latestEpoch().orElse(-1);
     }
 
@@ -70,7 +70,7 @@ final class EpochScenarios {
         return Application.committedAt(run.target, place).epoch() >= HIGH_EPOCH;
     }
 
-    private static void raiseEpoch(MirrorRun run, Place place, int epoch) {
+    private static void raiseEpoch(MirrorRun run, TopicPartition place, int epoch) {
         while (run.source.partition(place).leaderEpoch() < epoch) {
             run.source.rotateLeader(place);
         }

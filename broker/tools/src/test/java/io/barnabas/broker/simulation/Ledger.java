@@ -9,7 +9,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,9 +26,9 @@ final class Ledger {
     record Entry(String key, String value) {}
 
     private final Site target;
-    private final Map<Place, NavigableMap<Long, Entry>> atSource = new TreeMap<>();
-    private final Map<Place, NavigableMap<Long, Entry>> atTarget = new TreeMap<>();
-    private final Map<Place, Long> starts = new HashMap<>();
+    private final Map<TopicPartition, NavigableMap<Long, Entry>> atSource = new TreeMap<>();
+    private final Map<TopicPartition, NavigableMap<Long, Entry>> atTarget = new TreeMap<>();
+    private final Map<TopicPartition, Long> starts = new HashMap<>();
     private final Set<Entry> aborted = new HashSet<>();
     private final Set<Entry> inDoubt = new HashSet<>();
     private int values;
@@ -41,7 +41,7 @@ final class Ledger {
         return new Entry(key, "v" + ++values);
     }
 
-    void acknowledged(Site site, Place place, long baseOffset, List<Entry> entries) {
+    void acknowledged(Site site, TopicPartition place, long baseOffset, List<Entry> entries) {
         boolean isTarget = site.equals(target);
         assertTrue(
                 !isTarget || target.has(place.topic(), MirrorTopicState.MOVED),
@@ -74,22 +74,22 @@ final class Ledger {
         return aborted.contains(entry);
     }
 
-    void deleteBefore(Place place, long offset) {
+    void deleteBefore(TopicPartition place, long offset) {
         starts.put(place, offset);
     }
 
     /** No log may begin later. */
-    long start(Place place) {
+    long start(TopicPartition place) {
         return starts.getOrDefault(place, 0L);
     }
 
     /** Gives up what the source has acknowledged from this offset on, because the operator was told of the loss. */
-    void writeOff(Place place, long from) {
+    void writeOff(TopicPartition place, long from) {
         of(atSource, place).tailMap(from, true).clear();
     }
 
     /** The records that the target must have. Fails if the clusters have both taken writes. */
-    NavigableMap<Long, Entry> expected(Place place) {
+    NavigableMap<Long, Entry> expected(TopicPartition place) {
         var all = new TreeMap<>(of(atSource, place));
         if (target.has(place.topic(), MirrorTopicState.MOVED)) {
             long movedAt = target.mirrored(place.topic()).movedAt(place.partition());
@@ -104,7 +104,8 @@ final class Ledger {
         return all.tailMap(start(place), true);
     }
 
-    private static NavigableMap<Long, Entry> of(Map<Place, NavigableMap<Long, Entry>> records, Place place) {
+    private static NavigableMap<Long, Entry> of(
+            Map<TopicPartition, NavigableMap<Long, Entry>> records, TopicPartition place) {
         return records.computeIfAbsent(place, first -> new TreeMap<>());
     }
 }

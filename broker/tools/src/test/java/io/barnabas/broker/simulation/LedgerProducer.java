@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
 import io.barnabas.protocol.message.EndTxnRequest;
@@ -36,14 +36,14 @@ final class LedgerProducer {
     /** Whether it uses the protocol of Kafka 4, in which each transaction has its own epoch. */
     private final boolean raisesEpoch;
 
-    private final Map<Place, Integer> sequences = new HashMap<>();
+    private final Map<TopicPartition, Integer> sequences = new HashMap<>();
     private final List<Ledger.Entry> ofTransaction = new ArrayList<>();
     private Site site;
     private long id;
     private short epoch;
 
     /** A batch that can be sent again. */
-    record Batch(Place place, List<Ledger.Entry> entries, ProduceRequest request) {}
+    record Batch(TopicPartition place, List<Ledger.Entry> entries, ProduceRequest request) {}
 
     LedgerProducer(SimulatedTime time, Ledger ledger, Site site) {
         this(time, ledger, site, null);
@@ -74,7 +74,7 @@ final class LedgerProducer {
     }
 
     /** Writes records with these keys in one batch, and returns the offset after it. */
-    long write(Place place, String... keys) {
+    long write(TopicPartition place, String... keys) {
         return write(batch(place, Stream.of(keys).map(ledger::newEntry).toList()));
     }
 
@@ -93,7 +93,7 @@ final class LedgerProducer {
         return time.<Long>result("a batch is written", done -> send(batch, done));
     }
 
-    Batch batch(Place place, List<Ledger.Entry> entries) {
+    Batch batch(TopicPartition place, List<Ledger.Entry> entries) {
         int sequence = sequences.merge(place, entries.size(), Integer::sum) - entries.size();
         var builder = new RecordBatchBuilder().producer(id, epoch, sequence);
         if (transactionalId != null) {
@@ -104,7 +104,8 @@ final class LedgerProducer {
         return new Batch(place, entries, request.transactionalId(transactionalId));
     }
 
-    static ProduceRequest request(RecordBatchBuilder builder, long nowMs, Place place, List<Ledger.Entry> entries) {
+    static ProduceRequest request(
+            RecordBatchBuilder builder, long nowMs, TopicPartition place, List<Ledger.Entry> entries) {
         entries.forEach(entry -> builder.append(nowMs, bytes(entry.key()), bytes(entry.value())));
         var data = new PartitionProduceData().index(place.partition()).records(RecordBytes.of(builder.build()));
         var topic = new TopicProduceData().name(place.topic()).partitionData(List.of(data));

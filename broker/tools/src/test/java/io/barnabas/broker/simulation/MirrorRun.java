@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.move.Writers;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.protocol.record.RecordBatchBuilder;
@@ -63,12 +63,12 @@ final class MirrorRun {
     }
 
     /** Creates the topic of the application, and lets that run for a moment. Returns the first partition. */
-    Place runApplication(Map<String, String> configs) {
+    TopicPartition runApplication(Map<String, String> configs) {
         return runApplication(source.createTopic(ORDERS, (int) events.between(1, 2), configs));
     }
 
     /** The same for a topic that exists. */
-    Place runApplication(List<Place> places) {
+    TopicPartition runApplication(List<TopicPartition> places) {
         application = new Application(time, ledger, source, places);
         application.producer().write(places.get(0), "key1");
         application.run();
@@ -88,7 +88,7 @@ final class MirrorRun {
         }
     }
 
-    Place createSpecial(Map<String, String> configs) {
+    TopicPartition createSpecial(Map<String, String> configs) {
         return source.createTopic(SPECIAL, 1, configs).get(0);
     }
 
@@ -101,7 +101,7 @@ final class MirrorRun {
     }
 
     /** Waits until the target has committed what the source has now. */
-    void awaitCopy(Place place) {
+    void awaitCopy(TopicPartition place) {
         time.poll(place + " has a leader", () -> source.highWatermark(place) >= 0);
         long end = source.highWatermark(place);
         time.poll(place + " is copied", () -> target.highWatermark(place) >= end);
@@ -133,7 +133,7 @@ final class MirrorRun {
         if (!knocks) {
             return;
         }
-        var place = new Place(ORDERS, 0);
+        var place = new TopicPartition(ORDERS, 0);
         var entries = List.of(ledger.newEntry("impatient" + events.nowMs()));
         var request = LedgerProducer.request(new RecordBatchBuilder(), events.nowMs(), place, entries);
         ledger.doubt(entries);
@@ -167,7 +167,7 @@ final class MirrorRun {
         }
     }
 
-    long movedAt(Place place) {
+    long movedAt(TopicPartition place) {
         return target.mirrored(place.topic()).movedAt(place.partition());
     }
 
@@ -200,7 +200,7 @@ final class MirrorRun {
         places().forEach(new Audit(target, ledger)::check);
     }
 
-    private boolean endsAlike(Place place) {
+    private boolean endsAlike(TopicPartition place) {
         long end = target.highWatermark(place);
         return target.partition(place).replicas().stream().allMatch(node -> target.log(node, place)
                 .filter(log -> log.view().logEndOffset() == end)
@@ -211,7 +211,7 @@ final class MirrorRun {
         return Stream.of(ORDERS, SPECIAL).filter(target.cluster::has);
     }
 
-    private List<Place> places() {
+    private List<TopicPartition> places() {
         return topics().flatMap(topic -> target.places(topic).stream()).toList();
     }
 }

@@ -141,8 +141,8 @@ final class Operator {
         Optional.ofNullable(plans.poll()).ifPresent(plan -> plan.accept(process));
         try {
             command.accept(new Migration(
-                    new SimulatedRemote(time, process, () -> target),
-                    servers -> new SimulatedRemote(time, process, () -> source),
+                    new SimulatedClusterChannel(time, process, () -> target).client(process),
+                    servers -> new SimulatedClusterChannel(time, process, () -> source).client(process),
                     process,
                     process));
             return Optional.empty();

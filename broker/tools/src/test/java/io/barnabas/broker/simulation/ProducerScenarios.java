@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,7 +91,8 @@ final class ProducerScenarios {
         run.application().stopWriting();
         run.application().stopReading();
 
-        int coordinator = source.partition(new Place("__transaction_state", 0)).leader();
+        int coordinator =
+                source.partition(new TopicPartition("__transaction_state", 0)).leader();
         var near = halves.get(coordinator - 1).place();
         var far = halves.get(2 - coordinator);
         source.cluster.network().isolate(coordinator);
@@ -113,7 +114,7 @@ final class ProducerScenarios {
     }
 
     /** The application restarts with the same transactional id. */
-    private static void commitAtTarget(MirrorRun run, Place place) {
+    private static void commitAtTarget(MirrorRun run, TopicPartition place) {
         var producer = run.transactionalProducer(run.target);
         long end = producer.write(place, "restarted");
         producer.endTransaction(true);

@@ -13,7 +13,6 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 import io.barnabas.broker.partition.Partition;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.metadata.image.MirroredTopic;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
@@ -116,13 +115,13 @@ final class Site {
                 && node.image().cluster().isActive(machine.nodeId());
     }
 
-    List<Place> places(String topic) {
+    List<TopicPartition> places(String topic) {
         return IntStream.range(0, cluster.partitionCount(topic))
-                .mapToObj(index -> new Place(topic, index))
+                .mapToObj(index -> new TopicPartition(topic, index))
                 .toList();
     }
 
-    PartitionImage partition(Place place) {
+    PartitionImage partition(TopicPartition place) {
         return cluster.newestImage().topics().byName(place.topic()).partition(place.partition());
     }
 
@@ -130,7 +129,7 @@ final class Site {
      * The leader as some node knows it, which may be out of date; any node if none is known. Like real clients, this
      * never goes back to an earlier epoch: a former leader would refuse the next sequence number.
      */
-    int rumouredLeader(Place place) {
+    int rumouredLeader(TopicPartition place) {
         var topic = cluster.machine(anyNode()).node().image().topics().byName(place.topic());
         if (topic == null || place.partition() >= topic.partitionCount()) {
             return anyNode();
@@ -144,20 +143,20 @@ final class Site {
     }
 
     /** Empty if the node is down, or has no replica of the topic that has this name now. */
-    Optional<PartitionLog> log(int nodeId, Place place) {
+    Optional<PartitionLog> log(int nodeId, TopicPartition place) {
         return Optional.of(nodeId)
                 .filter(id -> id > 0 && cluster.machine(id).node().isServing())
-                .map(id -> cluster.machine(id).node().partition(new TopicPartition(place.topic(), place.partition())))
+                .map(id -> cluster.machine(id).node().partition(place))
                 .map(Partition::log)
                 .filter(log -> log.topicId().equals(cluster.topicId(place.topic())));
     }
 
-    Optional<PartitionLog> leaderLog(Place place) {
+    Optional<PartitionLog> leaderLog(TopicPartition place) {
         return log(partition(place).leader(), place);
     }
 
     /** -1 while there is no leader. */
-    long highWatermark(Place place) {
+    long highWatermark(TopicPartition place) {
         return leaderLog(place).map(log -> log.view().highWatermark()).orElse(-1L);
     }
 
@@ -256,16 +255,16 @@ final class Site {
         if (!cluster.has(topic)) {
             ask(new FindCoordinatorRequest().key("any").keyType((byte) (ofTransactions ? 1 : 0)), 3);
         }
-        return () -> rumouredLeader(new Place(topic, 0));
+        return () -> rumouredLeader(new TopicPartition(topic, 0));
     }
 
     /** Creates a topic with a replica on each node. */
-    List<Place> createTopic(String name, int partitions, Map<String, String> configs) {
+    List<TopicPartition> createTopic(String name, int partitions, Map<String, String> configs) {
         return create(new CreatableTopic().name(name).numPartitions(partitions), configs);
     }
 
     /** Creates a topic with these replicas for each partition. */
-    List<Place> createTopic(String name, List<List<Integer>> replicas, Map<String, String> configs) {
+    List<TopicPartition> createTopic(String name, List<List<Integer>> replicas, Map<String, String> configs) {
         var topic = new CreatableTopic().name(name).numPartitions(-1);
         replicas.forEach(ids -> topic.assignments()
                 .add(new CreatableReplicaAssignment()
@@ -274,7 +273,7 @@ final class Site {
         return create(topic, configs);
     }
 
-    private List<Place> create(CreatableTopic topic, Map<String, String> configs) {
+    private List<TopicPartition> create(CreatableTopic topic, Map<String, String> configs) {
         new TreeMap<>(configs).forEach((key, value) -> topic.configs()
                 .add(new CreatableTopicConfig().name(key).value(value)));
         ask(new CreateTopicsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic.replicationFactor((short) -1))), 7);
@@ -294,7 +293,7 @@ final class Site {
         ask(new CreatePartitionsRequest().timeoutMs(TIMEOUT_MS).topics(List.of(topic)), 3);
     }
 
-    void deleteRecords(Place place, long before) {
+    void deleteRecords(TopicPartition place, long before) {
         var partition =
                 new DeleteRecordsPartition().partitionIndex(place.partition()).offset(before);
         var topic = new DeleteRecordsTopic().name(place.topic()).partitions(List.of(partition));
@@ -305,7 +304,7 @@ final class Site {
     }
 
     /** Makes the next replica the leader, in a new epoch. */
-    void rotateLeader(Place place) {
+    void rotateLeader(TopicPartition place) {
         var replicas = new ArrayList<>(partition(place).replicas());
         Collections.rotate(replicas, -1);
         var order =

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -68,7 +68,7 @@ final class SourceScenarios {
     }
 
     /** Checks that the special topic stops, keeps its records and cannot move, while the other one goes on. */
-    private static void requireStop(MirrorRun run, Place orders, String reason) {
+    private static void requireStop(MirrorRun run, TopicPartition orders, String reason) {
         run.time.poll("the copy stops", () -> run.target.has(MirrorRun.SPECIAL, MirrorTopicState.STOPPED));
         var given = run.target.mirrored(MirrorRun.SPECIAL).reason();
         assertTrue(given.contains(reason), given);
@@ -118,7 +118,7 @@ final class SourceScenarios {
         return isLonger;
     }
 
-    private static Place copySpecial(MirrorRun run) {
+    private static TopicPartition copySpecial(MirrorRun run) {
         var place = run.createSpecial(Map.of());
         run.producer(run.source).write(place, "one", "two");
         run.operator.start();
@@ -130,7 +130,7 @@ final class SourceScenarios {
     static boolean topicGetsPartition(MirrorRun run) {
         run.runApplication(Map.of());
         run.operator.start();
-        var added = new Place(MirrorRun.ORDERS, run.source.cluster.partitionCount(MirrorRun.ORDERS));
+        var added = new TopicPartition(MirrorRun.ORDERS, run.source.cluster.partitionCount(MirrorRun.ORDERS));
         var producer = run.producer(run.source);
         run.writers = Writers.STOPPED;
         run.operator.plan(CommandScenarios.atStep(run, CommandScenarios.STEPS_OF_SHORT_COMMAND * 2), command -> {

@@ -3,28 +3,25 @@ package io.barnabas.broker.tool.assess;
 import java.util.List;
 import java.util.Optional;
 
+import io.barnabas.broker.client.BulkQuotaAdmin;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.access.Acl;
+import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
+import io.barnabas.broker.client.access.ResourcePattern;
 import io.barnabas.broker.client.access.ResourceType;
+import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.Rights;
+import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.DescribeAclsRequest;
-import io.barnabas.protocol.message.DescribeAclsResponse;
-import io.barnabas.protocol.message.DescribeClientQuotasRequest;
-import io.barnabas.protocol.message.DescribeClientQuotasResponse;
-import io.barnabas.protocol.message.DescribeUserScramCredentialsRequest;
-import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse;
 
 /** Looks at ACLs, quotas and users, and finds out how writers can be stopped. */
 final class AccessSurvey {
-    private final Remote source;
+    private final Client source;
     private final Report report;
 
-    AccessSurvey(Remote source, Report report) {
+    AccessSurvey(Client source, Report report) {
         this.source = source;
         this.report = report;
     }
@@ -32,29 +29,22 @@ final class AccessSurvey {
     void readAcls() {
         report.figure("canFence", false);
         report.figure("acls", null);
-        DescribeAclsResponse response = source.ask(new DescribeAclsRequest()
-                .resourceTypeFilter(ResourceType.ANY.code())
-                .resourceNameFilter(null)
-                .patternTypeFilter(PatternType.ANY.code())
-                .principalFilter(null)
-                .hostFilter(null)
-                .operation(Operation.ANY.code())
-                .permissionType(Permission.ANY.code()));
-        if (response.errorCode() == ErrorCode.SECURITY_DISABLED.code()) {
-            report.figure("acls", 0);
-            cannotFence("The source has no authorizer, so you must");
+        List<Acl> acls;
+        try {
+            acls = new AclAdmin(source).list(Acl.allOn(ResourcePattern.ANY));
+        } catch (ApiException e) {
+            if (e.error() == ErrorCode.SECURITY_DISABLED) {
+                report.figure("acls", 0);
+                cannotFence("The source has no authorizer, so you must");
+            } else {
+                unseenIfRefused(e, "The ACLs, and the groups that this user may not describe.");
+                report.add(
+                        Section.RIGHTS, "DESCRIBE on the cluster, to copy the ACLs and to list all groups and users.");
+                withAuthorizer(false);
+            }
             return;
         }
-        if (response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
-            report.add(Section.RIGHTS, "DESCRIBE on the cluster, to copy the ACLs and to list all groups and users.");
-            report.add(Section.UNSEEN, "The ACLs, and the groups that this user may not describe.");
-            withAuthorizer(false);
-            return;
-        }
-        Client.check(response.errorCode(), response.errorMessage());
-        int count = response.resources().stream()
-                .mapToInt(resource -> resource.acls().size())
-                .sum();
+        int count = acls.size();
         report.figure("acls", count);
         if (count > 0) {
             report.add(
@@ -65,10 +55,9 @@ final class AccessSurvey {
                 Section.DIFFERENCES,
                 "ACLs on the resource \"cluster\" are copied only after you have made the first one in the new cluster,"
                         + " so that they lock nobody out. These principals have some",
-                response.resources().stream()
-                        .filter(resource -> resource.resourceType() == ResourceType.CLUSTER.code())
-                        .flatMap(resource -> resource.acls().stream())
-                        .map(acl -> acl.principal())
+                acls.stream()
+                        .filter(acl -> acl.resource().type() == ResourceType.CLUSTER)
+                        .map(Acl::principal)
                         .distinct()
                         .sorted()
                         .toList());
@@ -96,13 +85,13 @@ final class AccessSurvey {
 
     void readQuotas() {
         report.figure("quotas", null);
-        DescribeClientQuotasResponse response = source.ask(new DescribeClientQuotasRequest());
-        if (response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
-            report.add(Section.UNSEEN, "The quotas.");
+        int count;
+        try {
+            count = new BulkQuotaAdmin(source).all().size();
+        } catch (ApiException e) {
+            unseenIfRefused(e, "The quotas.");
             return;
         }
-        Client.check(response.errorCode(), response.errorMessage());
-        int count = response.entries() == null ? 0 : response.entries().size();
         report.figure("quotas", count);
         if (count > 0) {
             report.add(
@@ -114,18 +103,13 @@ final class AccessSurvey {
 
     void readUsers() {
         report.figure("scramUsers", null);
-        // An empty list means all users, as null does. But Kafka never answers if it refuses a request with null.
-        DescribeUserScramCredentialsResponse response =
-                source.ask(new DescribeUserScramCredentialsRequest().users(List.of()));
-        if (response.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
-            report.add(Section.UNSEEN, "The SCRAM users.");
+        List<String> users;
+        try {
+            users = new UserAdmin(source).all().keySet().stream().sorted().toList();
+        } catch (ApiException e) {
+            unseenIfRefused(e, "The SCRAM users.");
             return;
         }
-        Client.check(response.errorCode(), response.errorMessage());
-        var users = response.results().stream()
-                .map(result -> result.user())
-                .sorted()
-                .toList();
         report.figure("scramUsers", users);
         report.add(
                 Section.DIFFERENCES,
@@ -139,5 +123,12 @@ final class AccessSurvey {
                         Section.DIFFERENCES,
                         "The source's user " + own + " needs credentials and permissions in the new cluster only if"
                                 + " applications or administrators use it too."));
+    }
+
+    private void unseenIfRefused(ApiException failure, String what) {
+        if (failure.error() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+            throw failure;
+        }
+        report.add(Section.UNSEEN, what);
     }
 }

@@ -1,24 +1,22 @@
 package io.barnabas.broker.tool.assess;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.tool.assess.Report.Section;
 import io.barnabas.broker.tool.mirror.Output;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.MetadataRequest;
-import io.barnabas.protocol.message.MetadataResponse;
 
 /**
  * Looks at a running cluster as far as its user may. A refused question becomes a line of the report. It never asks for
  * a coordinator, because Kafka would create the internal topics for that.
  */
 public final class Assessment {
-    private final Remote source;
+    private final Client source;
     private final Output output;
     private final Report report = new Report();
 
-    public Assessment(Remote source, Output output) {
+    public Assessment(Client source, Output output) {
         this.source = source;
         this.output = output;
     }
@@ -30,10 +28,7 @@ public final class Assessment {
      * @throws ApiException if the cluster does not describe itself
      */
     public Report run(TopicChoice choice, long measureMs) {
-        MetadataResponse metadata = source.ask(new MetadataRequest()
-                .topics(null)
-                .allowAutoTopicCreation(false)
-                .includeTopicAuthorizedOperations(true));
+        var metadata = source.metadataWithRights(null);
         var brokers = new BrokerSurvey(source, report);
         if (!brokers.findReleases(metadata)) {
             return report;
@@ -67,7 +62,7 @@ public final class Assessment {
         } catch (ApiException e) {
             report.add(section, "Cannot read " + subject + ". " + e.getMessage());
         }
-        if (source.pace().isInterrupted()) {
+        if (source.clock().isInterrupted()) {
             throw new ApiException(ErrorCode.REQUEST_TIMED_OUT, "The command was interrupted.");
         }
     }

@@ -9,15 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
-import io.barnabas.protocol.message.DescribeConfigsRequest;
-import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import io.barnabas.protocol.message.MetadataResponse;
 
@@ -26,17 +23,16 @@ final class BrokerSurvey {
     /** From this version on, a fetch learns that the source has truncated its log. */
     private static final int OLDEST_FETCH = 12;
 
-    private static final byte BROKER = 4;
     private static final String METADATA_VERSION = "metadata.version";
     /** Kafka's default of {@code transaction.max.timeout.ms}. */
     private static final long LONGEST_TRANSACTION_MS = 900_000;
 
-    private final Remote source;
+    private final Client source;
     private final Report report;
     private final Set<Integer> answering = new TreeSet<>();
     private long longestTransactionMs = LONGEST_TRANSACTION_MS;
 
-    BrokerSurvey(Remote source, Report report) {
+    BrokerSurvey(Client source, Report report) {
         this.source = source;
         this.report = report;
     }
@@ -45,13 +41,7 @@ final class BrokerSurvey {
     boolean findReleases(MetadataResponse metadata) {
         Map<Integer, String> addresses = new TreeMap<>();
         metadata.brokers().forEach(broker -> addresses.put(broker.nodeId(), broker.host() + ":" + broker.port()));
-        var versions = Brokers.ask(
-                source,
-                addresses.keySet(),
-                id -> new ApiVersionsRequest()
-                        .clientSoftwareName("barnabas-tool")
-                        .clientSoftwareVersion("1"),
-                ApiVersionsResponse.class);
+        var versions = source.cluster().versions(addresses.keySet());
         answering.addAll(versions.keySet());
         Map<String, Integer> features = new TreeMap<>();
         versions.values().forEach(response -> response.finalizedFeatures()
@@ -98,18 +88,16 @@ final class BrokerSurvey {
     }
 
     void readSettings() {
-        var responses = Brokers.askEach(source, answering, BrokerSurvey::request, DescribeConfigsResponse.class);
+        var results = ClusterAdmin.requireAll(answering, source.configs().ofBrokers(answering));
         List<DescribeConfigsResourceResult> configs = new ArrayList<>();
-        for (var response : responses.values()) {
-            for (var result : response.results()) {
-                if (result.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
-                    report.add(Section.RIGHTS, "DESCRIBE_CONFIGS on the cluster, to copy the quotas.");
-                    report.add(Section.UNSEEN, "The settings of the brokers, and so their plugins.");
-                    return;
-                }
-                Client.check(result.errorCode(), result.errorMessage());
-                configs.addAll(result.configs());
+        for (var result : results.values()) {
+            if (result.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
+                report.add(Section.RIGHTS, "DESCRIBE_CONFIGS on the cluster, to copy the quotas.");
+                report.add(Section.UNSEEN, "The settings of the brokers, and so their plugins.");
+                return;
             }
+            Client.check(result.errorCode(), result.errorMessage());
+            configs.addAll(result.configs());
         }
         BrokerSettings.judge(configs, report);
         longestTransactionMs = configs.stream()
@@ -118,13 +106,5 @@ final class BrokerSurvey {
                 .mapToLong(config -> Long.parseLong(config.value()))
                 .max()
                 .orElse(LONGEST_TRANSACTION_MS);
-    }
-
-    private static DescribeConfigsRequest request(int broker) {
-        return new DescribeConfigsRequest()
-                .resources(List.of(new DescribeConfigsRequest.DescribeConfigsResource()
-                        .resourceType(BROKER)
-                        .resourceName(Integer.toString(broker))
-                        .configurationKeys(null)));
     }
 }

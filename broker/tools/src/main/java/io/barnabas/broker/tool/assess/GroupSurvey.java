@@ -8,26 +8,22 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClusterAdmin;
+import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Attempts;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.DescribeGroupsRequest;
-import io.barnabas.protocol.message.DescribeGroupsResponse;
-import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 
 /** Looks at the groups. Each broker is asked about those that it has listed, so no coordinator is looked up. */
 final class GroupSurvey {
-    private static final int GROUPS_AT_ONCE = 500;
 
-    private final Remote source;
+    private final Client source;
     private final Report report;
     private final Set<Integer> brokers;
 
-    GroupSurvey(Remote source, Report report, Set<Integer> brokers) {
+    GroupSurvey(Client source, Report report, Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.brokers = brokers;
@@ -55,10 +51,10 @@ final class GroupSurvey {
     }
 
     private Map<Integer, ListGroupsResponse> list() {
-        var attempts = new Attempts(source.pace(), Attempts.USUAL_MS);
+        var attempts = new RetryWindow(source.clock(), RetryWindow.USUAL_MS);
         Map<Integer, ListGroupsResponse> listed;
         do {
-            listed = Brokers.askEach(source, brokers, id -> new ListGroupsRequest(), ListGroupsResponse.class);
+            listed = ClusterAdmin.requireAll(brokers, source.groups().listAt(brokers));
         } while (listed.values().stream()
                         .anyMatch(response -> response.errorCode() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code())
                 && attempts.another());
@@ -73,16 +69,7 @@ final class GroupSurvey {
     /** A user who may describe the cluster sees the names of all groups, but not their offsets. */
     private Set<String> refused(Map<Integer, ListGroupsResponse> listed) {
         Set<String> refused = new TreeSet<>();
-        listed.forEach((broker, response) -> {
-            var names = response.groups().stream().map(ListedGroup::groupId).toList();
-            for (int i = 0; i < names.size(); i += GROUPS_AT_ONCE) {
-                var some = names.subList(i, Math.min(names.size(), i + GROUPS_AT_ONCE));
-                DescribeGroupsResponse described = source.ask(broker, new DescribeGroupsRequest().groups(some));
-                described.groups().stream()
-                        .filter(group -> group.errorCode() == ErrorCode.GROUP_AUTHORIZATION_FAILED.code())
-                        .forEach(group -> refused.add(group.groupId()));
-            }
-        });
+        listed.forEach((broker, list) -> refused.addAll(source.groups().hiddenAt(broker, list.groups())));
         return refused;
     }
 }

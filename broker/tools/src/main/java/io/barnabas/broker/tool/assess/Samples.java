@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.check.BatchReader;
 import io.barnabas.broker.tool.mirror.check.BatchReader.Isolation;
 import io.barnabas.broker.tool.mirror.check.Piece;
+import io.barnabas.protocol.TopicPartition;
 
 /** Reads a little of each partition, to find old formats and to learn how large records are. */
 final class Samples {
@@ -25,17 +25,17 @@ final class Samples {
     private static final int MOST_STRIDES = 32;
 
     private final BatchReader reader;
-    private final SortedMap<Place, Log> logs;
+    private final SortedMap<TopicPartition, Log> logs;
     private final Map<String, Long> bytes = new HashMap<>();
     private final Map<String, Long> offsets = new HashMap<>();
-    private final SortedMap<Place, Long> lastOld = new TreeMap<>();
+    private final SortedMap<TopicPartition, Long> lastOld = new TreeMap<>();
 
-    private Samples(Remote source, SortedMap<Place, Log> logs) {
-        reader = new BatchReader(source, source.pace());
+    private Samples(Client source, SortedMap<TopicPartition, Log> logs) {
+        reader = new BatchReader(source);
         this.logs = logs;
     }
 
-    static Samples take(Remote source, Report report, SortedMap<Place, Log> logs) {
+    static Samples take(Client source, Report report, SortedMap<TopicPartition, Log> logs) {
         var samples = new Samples(source, logs);
         if (!logs.isEmpty()) {
             samples.read();
@@ -59,7 +59,7 @@ final class Samples {
 
     private void read() {
         int strides = Math.max(1, Math.min(MOST_STRIDES, STRIDES_IN_ALL / logs.size()));
-        Map<Place, Long> next = new LinkedHashMap<>();
+        Map<TopicPartition, Long> next = new LinkedHashMap<>();
         logs.forEach((place, log) -> next.put(place, log.start()));
         while (!next.isEmpty()) {
             reader.sample(next, Isolation.UNCOMMITTED).forEach((place, piece) -> {
@@ -76,7 +76,7 @@ final class Samples {
         }
     }
 
-    private void note(Place place, long offset, Piece piece) {
+    private void note(TopicPartition place, long offset, Piece piece) {
         if (noteOld(place, piece) || !piece.bytes().hasRemaining()) {
             return;
         }
@@ -85,7 +85,7 @@ final class Samples {
         offsets.merge(place.topic(), piece.next() - first, Long::sum);
     }
 
-    private boolean noteOld(Place place, Piece piece) {
+    private boolean noteOld(TopicPartition place, Piece piece) {
         if (piece.oldFormatAt() >= 0) {
             lastOld.merge(
                     place, piece.kind() == Piece.Kind.OLD_FORMAT ? piece.next() - 1 : piece.oldFormatAt(), Math::max);
@@ -95,14 +95,14 @@ final class Samples {
 
     /** Halves the distance between the last old record that is known and a place without one. */
     private void findEndsOfOldFormats() {
-        Map<Place, Long> clean = new TreeMap<>();
+        Map<TopicPartition, Long> clean = new TreeMap<>();
         lastOld.keySet().forEach(place -> clean.put(place, logs.get(place).end()));
         while (true) {
             clean.entrySet().removeIf(entry -> entry.getValue() <= lastOld.get(entry.getKey()) + 1);
             if (clean.isEmpty()) {
                 return;
             }
-            Map<Place, Long> middles = new LinkedHashMap<>();
+            Map<TopicPartition, Long> middles = new LinkedHashMap<>();
             clean.forEach((place, offset) -> middles.put(place, (lastOld.get(place) + offset + 1) / 2));
             reader.sample(middles, Isolation.UNCOMMITTED).forEach((place, piece) -> {
                 if (!noteOld(place, piece)) {

@@ -18,7 +18,6 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.EffectiveKeys;
 import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.Rights;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.copy.SourceTopics;
@@ -37,7 +36,7 @@ final class TopicSurvey {
     private static final String FORMAT = "message.format.version";
     private static final Pattern OLD_RELEASE = Pattern.compile("0\\.(8|9|10)\\..*");
 
-    private final Remote source;
+    private final Client source;
     private final Report report;
     private final TopicChoice choice;
     private final Set<Integer> brokers;
@@ -46,7 +45,7 @@ final class TopicSurvey {
     private final Map<String, Map<String, String>> configs = new TreeMap<>();
 
     /** @param brokers those that answer */
-    TopicSurvey(Remote source, Report report, MetadataResponse metadata, TopicChoice choice, Set<Integer> brokers) {
+    TopicSurvey(Client source, Report report, MetadataResponse metadata, TopicChoice choice, Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.choice = choice;
@@ -124,7 +123,7 @@ final class TopicSurvey {
                 named(topic -> topic.topicId().equals(Uuid.ZERO)));
         report.add(
                 Section.DIFFERENCES, "These topics serve to run the source's brokers, and are not copied", ofAService);
-        var described = TopicConfigs.describe(source, named(topic -> true));
+        var described = source.configs().ofTopics(named(topic -> true));
         checkRights(
                 named(topic -> described.get(topic.name()).errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()));
         described.values().removeIf(result -> result.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());

@@ -9,15 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClusterAdmin;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.broker.tool.mirror.check.OpenTransactions;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeProducersResponse.ProducerState;
-import io.barnabas.protocol.message.ListTransactionsRequest;
-import io.barnabas.protocol.message.ListTransactionsResponse;
 
 /**
  * Looks for transactions that hang, for which a cut-over would wait in vain. The age of a transaction proves little,
@@ -28,33 +25,33 @@ final class TransactionSurvey {
     private static final Set<String> UNDER_WAY =
             Set.of("Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence");
 
-    private final Remote source;
+    private final Client source;
     private final Report report;
     private final Set<Integer> brokers;
-    private Map<Place, List<ProducerState>> open = new TreeMap<>();
+    private Map<TopicPartition, List<ProducerState>> open = new TreeMap<>();
 
-    TransactionSurvey(Remote source, Report report, Set<Integer> brokers) {
+    TransactionSurvey(Client source, Report report, Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.brokers = brokers;
     }
 
     void begin(List<String> topics) {
-        var stable = Bounds.of(source, topics, Bounds.Kind.LAST_STABLE);
-        var ends = Bounds.of(source, topics, Bounds.Kind.HIGH_WATERMARK);
+        var stable = source.partitions().bounds(topics, LogBound.LAST_STABLE);
+        var ends = source.partitions().bounds(topics, LogBound.HIGH_WATERMARK);
         var waiting = stable.keySet().stream()
                 .filter(place -> stable.get(place) < ends.getOrDefault(place, 0L))
                 .toList();
-        open = OpenTransactions.of(source, waiting);
+        open = source.partitions().openTransactions(waiting);
         open.values().removeIf(List::isEmpty);
     }
 
     /** @param longestMs how long a coordinator lets a transaction last */
     void end(long longestMs) {
         Set<Long> underWay = askCoordinators();
-        long oldestMs = source.pace().nowMs() - longestMs;
+        long oldestMs = source.clock().nowMs() - longestMs;
         List<String> hanging = new ArrayList<>();
-        OpenTransactions.of(source, open.keySet()).forEach((place, producers) -> producers.stream()
+        source.partitions().openTransactions(open.keySet()).forEach((place, producers) -> producers.stream()
                 .filter(producer -> producer.lastTimestamp() < oldestMs && !underWay.contains(producer.producerId()))
                 .filter(open.get(place)::contains)
                 .forEach(producer -> hanging.add(place + " at offset " + producer.currentTxnStartOffset())));
@@ -73,9 +70,8 @@ final class TransactionSurvey {
             return underWay;
         }
         Set<String> ids = new TreeSet<>();
-        for (var response : Brokers.askEach(
-                        source, brokers, id -> new ListTransactionsRequest(), ListTransactionsResponse.class)
-                .values()) {
+        var listed = ClusterAdmin.requireAll(brokers, source.cluster().transactions(brokers));
+        for (var response : listed.values()) {
             Client.check(response.errorCode(), null);
             for (var transaction : response.transactionStates()) {
                 ids.add(transaction.transactionalId());

@@ -12,13 +12,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.LogBound;
+import io.barnabas.broker.client.PartitionSizes;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.protocol.message.DescribeLogDirsRequest;
-import io.barnabas.protocol.message.DescribeLogDirsResponse;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 
 /** Finds out how much the topics hold, how fast they grow, and how much disk their copy needs. */
@@ -39,20 +38,20 @@ final class VolumeSurvey {
         }
     }
 
-    private final Remote source;
+    private final Client source;
     private final Report report;
     private final TopicSurvey topics;
     private final Set<Integer> brokers;
-    private final SortedMap<Place, Samples.Log> logs = new TreeMap<>();
+    private final SortedMap<TopicPartition, Samples.Log> logs = new TreeMap<>();
     private final Map<String, Long> offsets = new HashMap<>();
     private final Map<String, Long> localBytes = new HashMap<>();
     private final Map<String, Double> offsetRates = new HashMap<>();
     private final Set<String> estimated = new TreeSet<>();
     private Function<String, Optional<Double>> sampledBytes = topic -> Optional.empty();
-    private Map<Place, Long> firstEnds;
+    private Map<TopicPartition, Long> firstEnds;
     private long beganMs;
 
-    VolumeSurvey(Remote source, Report report, TopicSurvey topics, Set<Integer> brokers) {
+    VolumeSurvey(Client source, Report report, TopicSurvey topics, Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.topics = topics;
@@ -60,9 +59,9 @@ final class VolumeSurvey {
     }
 
     void begin() {
-        var starts = Bounds.of(source, topics.led(), Bounds.Kind.START);
-        firstEnds = Bounds.of(source, topics.led(), Bounds.Kind.HIGH_WATERMARK);
-        beganMs = source.pace().nowMs();
+        var starts = source.partitions().bounds(topics.led(), LogBound.START);
+        firstEnds = source.partitions().bounds(topics.led(), LogBound.HIGH_WATERMARK);
+        beganMs = source.clock().nowMs();
         var readable = Set.copyOf(topics.readable());
         firstEnds.forEach((place, end) -> {
             long start = Math.min(end, starts.getOrDefault(place, end));
@@ -74,7 +73,7 @@ final class VolumeSurvey {
     }
 
     /** The partitions that have records which this user may read. */
-    SortedMap<Place, Samples.Log> logs() {
+    SortedMap<TopicPartition, Samples.Log> logs() {
         return logs;
     }
 
@@ -84,17 +83,7 @@ final class VolumeSurvey {
 
     /** A broker that refuses to tell lists no directory, and since Kafka 3.2 also has an error code. */
     void readSizes() {
-        Map<Place, Long> sizes = new HashMap<>();
-        Brokers.ask(source, brokers, id -> new DescribeLogDirsRequest().topics(null), DescribeLogDirsResponse.class)
-                .values()
-                .stream()
-                .flatMap(response -> response.results().stream())
-                .flatMap(directory -> directory.topics().stream())
-                .forEach(topic -> topic.partitions()
-                        .forEach(partition -> sizes.merge(
-                                new Place(topic.name(), partition.partitionIndex()),
-                                partition.partitionSize(),
-                                Math::max)));
+        var sizes = PartitionSizes.of(source.cluster().logDirs(brokers).values());
         sizes.forEach((place, bytes) -> localBytes.merge(place.topic(), bytes, Long::sum));
     }
 
@@ -103,12 +92,12 @@ final class VolumeSurvey {
         if (firstEnds == null || firstEnds.isEmpty() || measureMs == 0) {
             return;
         }
-        var pace = source.pace();
-        while (pace.nowMs() - beganMs < measureMs && !pace.isInterrupted()) {
-            pace.pause(PAUSE_MS);
+        var clock = source.clock();
+        while (clock.nowMs() - beganMs < measureMs && !clock.isInterrupted()) {
+            clock.pause(PAUSE_MS);
         }
-        var ends = Bounds.of(source, topics.led(), Bounds.Kind.HIGH_WATERMARK);
-        double seconds = Math.max(1, pace.nowMs() - beganMs) / 1_000.0;
+        var ends = source.partitions().bounds(topics.led(), LogBound.HIGH_WATERMARK);
+        double seconds = Math.max(1, clock.nowMs() - beganMs) / 1_000.0;
         ends.forEach((place, end) -> offsetRates.merge(
                 place.topic(), Math.max(0, end - firstEnds.getOrDefault(place, 0L)) / seconds, Double::sum));
     }

@@ -9,14 +9,12 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.client.security.ClientSecurity;
-import io.barnabas.broker.tool.mirror.ClientRemote;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.Output;
-import io.barnabas.broker.tool.mirror.Pace;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.broker.tool.mirror.SystemPace;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.LoginFiles;
@@ -43,7 +41,7 @@ final class MirrorCall implements AutoCloseable {
 
     private final Call call;
     private final Interruption interruption;
-    private final Pace pace = new SystemPace(this::shouldEnd);
+    private final ClientClock clock = new SystemClientClock(this::shouldEnd);
     private final MirrorOutput output;
     private final List<Client> sources = new ArrayList<>();
     private ClientFile sourceFile;
@@ -129,8 +127,8 @@ final class MirrorCall implements AutoCloseable {
         return !sourceFile().protocol().equals(ClientFile.NONE.protocol());
     }
 
-    Pace pace() {
-        return pace;
+    ClientClock clock() {
+        return clock;
     }
 
     Output output() {
@@ -139,13 +137,13 @@ final class MirrorCall implements AutoCloseable {
 
     Migration migration() {
         if (migration == null) {
-            migration = new Migration(new ClientRemote(call.client(), pace), this::recordedSource, pace, output);
+            migration = new Migration(call.client().useClock(clock), this::recordedSource, clock, output);
         }
         return migration;
     }
 
     /** Whoever may start a mirror chooses its addresses, so the user says to which of them a login may go. */
-    private Remote recordedSource(String servers) {
+    private Client recordedSource(String servers) {
         if (!isSourceSecured() || from().isEmpty()) {
             return source(servers);
         }
@@ -164,7 +162,7 @@ final class MirrorCall implements AutoCloseable {
     }
 
     /** Connects to a source. This needs no Barnabas cluster. */
-    Remote source(String servers) {
+    Client source(String servers) {
         var bootstrap = Addresses.parse(servers, DEFAULT_PORT);
         if (migration != null && migration.isSourceSecured() && !isSourceSecured() && !call.has(FROM)) {
             throw new ApiException(
@@ -179,8 +177,12 @@ final class MirrorCall implements AutoCloseable {
         var client = new Client(bootstrap, clientId, Client.Limits.patient(0, RETRY_MS), sourceSecurity);
         client.onLongWait(notice -> call.streams().err().println(ofSource(notice)));
         sources.add(client);
-        var user = sourceSecurity.mechanism().flatMap(sasl -> LoginFiles.userOf(sourceFile()));
-        return new ClientRemote(client, pace, MirrorCall::ofSource, user);
+        sourceSecurity
+                .mechanism()
+                .flatMap(sasl -> LoginFiles.userOf(sourceFile()))
+                .ifPresent(client::user);
+        client.rewordFailures(MirrorCall::ofSource);
+        return client.useClock(clock);
     }
 
     /** The client's advice names the option for the cluster of {@code --server}. */

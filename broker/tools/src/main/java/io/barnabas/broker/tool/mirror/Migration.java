@@ -1,21 +1,21 @@
 package io.barnabas.broker.tool.mirror;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.MirrorAlteration;
+import io.barnabas.broker.client.RequestPortions;
+import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.AlterMirrorRequest;
-import io.barnabas.protocol.message.AlterMirrorRequest.MirrorNoteChange;
-import io.barnabas.protocol.message.AlterMirrorResponse;
-import io.barnabas.protocol.message.DescribeMirrorRequest;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
 import io.barnabas.protocol.mirror.MirrorAction;
 
@@ -31,11 +31,11 @@ public final class Migration {
     private static final int NOTES_AT_ONCE = 500;
     private static final int NOTE_CHARS_AT_ONCE = 200_000;
 
-    private final Remote target;
-    private final Function<String, Remote> sources;
-    private final Pace pace;
+    private final Client target;
+    private final Function<String, Client> sources;
+    private final ClientClock clock;
     private final Output output;
-    private final Map<String, Remote> opened = new HashMap<>();
+    private final Map<String, Client> opened = new HashMap<>();
     /** The highest revision that this command has seen or caused. */
     private long revision;
     /** The mirror that this command first saw. It never acts on another one, which may be started while it stalls. */
@@ -44,32 +44,46 @@ public final class Migration {
     private DescribeMirrorResponse lastSeen;
 
     /** @param sources connects to the cluster with these bootstrap servers */
-    public Migration(Remote target, Function<String, Remote> sources, Pace pace, Output output) {
+    public Migration(Client target, Function<String, Client> sources, ClientClock clock, Output output) {
         this.target = target;
         this.sources = sources;
-        this.pace = pace;
+        this.clock = clock;
         this.output = output;
     }
 
-    public Remote target() {
+    public Client target() {
         return target;
     }
 
     /** The source of the recorded mirror, after a check that its address still leads to it. */
-    public Remote source() {
+    public Client source() {
         if (lastSeen == null
                 || lastSeen.revision() < revision
                 || lastSeen.sourceClusterId().isEmpty()) {
             existing(state());
         }
-        var source = new KnownSource(source(lastSeen.sourceServers()), lastSeen.sourceServers(), sourceClusterId);
+        var servers = lastSeen.sourceServers();
+        var expectedId = sourceClusterId;
+        var source = source(servers);
+        // A command may run for weeks, so each look at the metadata checks that it is still that cluster.
+        source.checkMetadata(response -> {
+            if (!expectedId.equals(response.clusterId())) {
+                throw new ApiException(
+                        ErrorCode.INCONSISTENT_CLUSTER_ID,
+                        servers + " leads to the cluster " + response.clusterId() + ", but the source of the mirror is "
+                                + expectedId
+                                + ". If the source has a new address, give it to \"barnabas mirror start\".");
+            }
+        });
         source.metadata(List.of());
         return source;
     }
 
     /** Whatever cluster is at these addresses. */
-    public Remote source(String servers) {
-        return opened.computeIfAbsent(servers, sources);
+    public Client source(String servers) {
+        var source = opened.computeIfAbsent(servers, sources);
+        source.checkMetadata(any -> {});
+        return source;
     }
 
     /** Whether the recorded source needs TLS or a login, as far as this command has seen. */
@@ -77,8 +91,8 @@ public final class Migration {
         return lastSeen != null && lastSeen.secured();
     }
 
-    public Pace pace() {
-        return pace;
+    public ClientClock clock() {
+        return clock;
     }
 
     public Output output() {
@@ -104,23 +118,22 @@ public final class Migration {
     }
 
     private MirrorState describe(boolean withNotes) {
-        var attempts = new Attempts(pace, SILENCE_MS);
+        var attempts = new RetryWindow(clock, SILENCE_MS);
         int refusals = 0;
         do {
-            Map<Integer, DescribeMirrorRequest> requests = new TreeMap<>();
-            target.metadata(List.of())
-                    .brokers()
-                    .forEach(node -> requests.put(node.nodeId(), new DescribeMirrorRequest().includeNotes(withNotes)));
-            Map<Integer, DescribeMirrorResponse> answers = new TreeMap<>();
-            target.askAll(requests).forEach((node, response) -> answers.put(node, (DescribeMirrorResponse) response));
+            var brokers = target.brokerIds();
+            var answers = target.mirror().describe(brokers, withNotes);
             answers.values().forEach(answer -> Client.check(answer.errorCode(), answer.errorMessage()));
             if (answers.values().stream().anyMatch(answer -> answer.revision() >= revision)) {
-                Set<Integer> silent = new TreeSet<>(requests.keySet());
+                Set<Integer> silent = new TreeSet<>(brokers);
                 silent.removeAll(answers.keySet());
                 return remember(new MirrorState(answers, silent));
             }
             // Kafka hangs up on a request that it does not know. ApiVersions cannot tell, as ours are not listed there.
-            if (lastSeen == null && answers.isEmpty() && !requests.isEmpty() && target.answersEverywhere()) {
+            if (lastSeen == null
+                    && answers.isEmpty()
+                    && !brokers.isEmpty()
+                    && target.cluster().answersEverywhere()) {
                 refusals++;
             }
         } while (refusals < MOST_REFUSALS && attempts.another());
@@ -147,23 +160,19 @@ public final class Migration {
         return state;
     }
 
-    /**
-     * Changes the mirror.
-     *
-     * @param request without the id of a source, it gets that of the mirror which this command has seen
-     * @return the turn after the change
-     */
-    public long alter(AlterMirrorRequest request) {
-        if (request.sourceClusterId().isEmpty()) {
-            if (sourceClusterId.isEmpty()) {
-                existing(state());
-            }
-            request.sourceClusterId(sourceClusterId);
+    /** Changes the mirror that this command has seen, and returns the turn after the change. */
+    public long alter(MirrorAlteration change) {
+        if (sourceClusterId.isEmpty()) {
+            existing(state());
         }
-        AlterMirrorResponse response = target.ask(request);
-        Client.check(response.errorCode(), response.errorMessage());
+        return alter(sourceClusterId, change);
+    }
+
+    /** The same for the mirror of a source that this cluster may not know yet. */
+    public long alter(String sourceId, MirrorAlteration change) {
+        var response = target.mirror().alter(sourceId, change);
         revision = Math.max(revision, response.revision());
-        if (request.action() == MirrorAction.FINISH.code()) {
+        if (change.action() == MirrorAction.FINISH) {
             sourceClusterId = "";
         }
         return response.turn();
@@ -175,23 +184,14 @@ public final class Migration {
      * @param values null removes a note
      */
     public void note(Map<String, String> values) {
-        List<MirrorNoteChange> changes = new ArrayList<>();
-        int chars = 0;
-        for (var note : new TreeMap<>(values).entrySet()) {
-            changes.add(new MirrorNoteChange().key(note.getKey()).value(note.getValue()));
-            chars += note.getValue() == null ? 0 : note.getValue().length();
-            if (changes.size() == NOTES_AT_ONCE || chars >= NOTE_CHARS_AT_ONCE) {
-                note(changes);
-                changes = new ArrayList<>();
-                chars = 0;
+        ToIntFunction<String> chars =
+                key -> Objects.requireNonNullElse(values.get(key), "").length();
+        for (var many : RequestPortions.of(new TreeSet<>(values.keySet()), NOTES_AT_ONCE)) {
+            for (var keys : RequestPortions.of(many, NOTE_CHARS_AT_ONCE, chars)) {
+                var change = new MirrorAlteration(MirrorAction.NOTE);
+                keys.forEach(key -> change.note(key, values.get(key)));
+                alter(change);
             }
         }
-        if (!changes.isEmpty()) {
-            note(changes);
-        }
-    }
-
-    private void note(List<MirrorNoteChange> changes) {
-        alter(new AlterMirrorRequest().action(MirrorAction.NOTE.code()).notes(changes));
     }
 }

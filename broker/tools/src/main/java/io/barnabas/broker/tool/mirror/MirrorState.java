@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
@@ -22,7 +23,7 @@ public final class MirrorState {
     private final Set<Integer> silentBrokers;
     private final DescribeMirrorResponse newest;
     private final Map<String, MirrorTopic> topics = new HashMap<>();
-    private final Map<Place, LedPartition> led = new HashMap<>();
+    private final Map<TopicPartition, LedPartition> led = new HashMap<>();
     private final Map<String, String> notes = new TreeMap<>();
 
     /** @param brokers at least one */
@@ -41,7 +42,7 @@ public final class MirrorState {
         if (current != null && current.topicId().equals(topic.topicId())) {
             for (var partition : topic.led()) {
                 led.merge(
-                        new Place(topic.name(), partition.index()),
+                        new TopicPartition(topic.name(), partition.index()),
                         partition,
                         (one, other) -> other.leaderEpoch() > one.leaderEpoch() ? other : one);
             }
@@ -79,7 +80,7 @@ public final class MirrorState {
 
     /** What the leader says about a partition; empty if no leader has answered. */
     public Optional<LedPartition> led(String topic, int partition) {
-        return Optional.ofNullable(led.get(new Place(topic, partition)));
+        return Optional.ofNullable(led.get(new TopicPartition(topic, partition)));
     }
 
     /** Sorted by key; empty unless the state is from {@link Migration#stateWithNotes}. */

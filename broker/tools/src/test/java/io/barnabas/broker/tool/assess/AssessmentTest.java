@@ -44,12 +44,11 @@ class AssessmentTest {
         int silentBroker = -1;
 
         @Override
-        protected ApiMessage answer(int broker, ApiMessage request) {
+        public ApiMessage answer(int broker, ApiMessage request) {
             if (broker == silentBroker) {
                 return null;
             }
             return switch (ApiKey.of(request.apiKey()).orElseThrow()) {
-                case METADATA -> metadata(null);
                 case API_VERSIONS ->
                     new ApiVersionsResponse()
                             .finalizedFeatures(features)
@@ -84,7 +83,7 @@ class AssessmentTest {
     }
 
     private Report assess() {
-        return new Assessment(source, new NoOutput()).run(TopicChoice.ALL, 5_000);
+        return new Assessment(source.client(), new NoOutput()).run(TopicChoice.ALL, 5_000);
     }
 
     private void assertSays(String section, String... parts) {

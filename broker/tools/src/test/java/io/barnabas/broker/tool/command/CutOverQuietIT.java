@@ -3,12 +3,11 @@ package io.barnabas.broker.tool.command;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.tool.command.MirrorPair.End;
-import io.barnabas.broker.tool.mirror.ClientRemote;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.Output;
-import io.barnabas.broker.tool.mirror.Pace;
-import io.barnabas.broker.tool.mirror.SystemPace;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
@@ -55,8 +54,7 @@ class CutOverQuietIT extends OnMirrorPair {
         var writer = new LateWriter(source, topic);
         try (var there = source.client();
                 var here = target.client()) {
-            var migration = new Migration(
-                    new ClientRemote(here, writer), servers -> new ClientRemote(there, writer), writer, writer);
+            var migration = new Migration(here.useClock(writer), servers -> there.useClock(writer), writer, writer);
             var options = new CutOverOptions(TopicChoice.of(topic), writers, CutOverOptions.DEFAULT_TIMEOUT_MS, false);
             new CutOver(migration).run(options, true);
         }
@@ -65,10 +63,10 @@ class CutOverQuietIT extends OnMirrorPair {
     }
 
     /** Writes once more after it was told to stop. Its time passes only in the pauses of the command. */
-    private static final class LateWriter implements Pace, Output {
+    private static final class LateWriter implements ClientClock, Output {
         private final End source;
         private final String topic;
-        private final Pace real = new SystemPace(() -> false);
+        private final ClientClock real = new SystemClientClock(() -> false);
         private long nowMs = real.nowMs();
         private boolean awaitsFence;
         private boolean isLastWriteDue;

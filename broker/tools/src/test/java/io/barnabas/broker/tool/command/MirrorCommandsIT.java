@@ -1,7 +1,6 @@
 package io.barnabas.broker.tool.command;
 
-import io.barnabas.broker.tool.mirror.ClientRemote;
-import io.barnabas.broker.tool.mirror.HurriedPace;
+import io.barnabas.broker.client.HurriedClock;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
@@ -78,11 +77,11 @@ class MirrorCommandsIT extends OnMirrorPair {
 
     /** Lets the brokers try a port at which nothing listens, while the command itself reaches the source. */
     private ApiException startWithWrongAddress(String topics) {
-        var pace = new HurriedPace();
+        var clock = new HurriedClock();
         try (var here = target.client();
                 var there = source.client()) {
-            var migration = new Migration(
-                    new ClientRemote(here, pace), servers -> new ClientRemote(there, pace), pace, new NoOutput());
+            var migration =
+                    new Migration(here.useClock(clock), servers -> there.useClock(clock), clock, new NoOutput());
             var options =
                     StartOptions.of("127.0.0.1:" + FreePorts.take(1).get(0)).withTopics(TopicChoice.of(topics));
             return assertThrows(ApiException.class, () -> new Start(migration).run(options, true));

@@ -5,10 +5,10 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.tool.mirror.ClientRemote;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClusterChannel;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.broker.tool.mirror.SystemPace;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
 import io.barnabas.broker.tool.mirror.copy.Sync;
@@ -138,11 +138,11 @@ class MirrorRightsIT extends OnMirrorPair {
         target.done("mirror start --yes --topics late.*");
         source.done("topic create later");
         source.shows("topic list", "later");
-        var pace = new SystemPace(() -> false);
+        var clock = new SystemClientClock(() -> false);
         try (var here = target.client();
                 var there = source.client()) {
-            var failing = withoutAcls(new ClientRemote(there, pace));
-            var migration = new Migration(new ClientRemote(here, pace), servers -> failing, pace, new NoOutput());
+            var failing = withoutAcls(there.useClock(clock));
+            var migration = new Migration(here.useClock(clock), servers -> failing, clock, new NoOutput());
             long lastSyncMs = migration.state().newest().lastSyncMs();
             var problems = new Sync(migration).all(TopicChoice.ALL).problems();
             assertTrue(problems.get(0).startsWith("ACLs are not synced"), problems::toString);
@@ -153,14 +153,17 @@ class MirrorRightsIT extends OnMirrorPair {
     }
 
     /** The same cluster, but DescribeAcls times out. */
-    private static Remote withoutAcls(Remote remote) {
-        return (Remote) Proxy.newProxyInstance(
-                Remote.class.getClassLoader(), new Class<?>[] {Remote.class}, (proxy, method, arguments) -> {
-                    if (arguments != null && arguments[0] instanceof DescribeAclsRequest) {
+    private static Client withoutAcls(Client client) {
+        var channel = (ClusterChannel) Proxy.newProxyInstance(
+                ClusterChannel.class.getClassLoader(),
+                new Class<?>[] {ClusterChannel.class},
+                (proxy, method, arguments) -> {
+                    if (arguments != null && arguments[arguments.length - 1] instanceof DescribeAclsRequest) {
                         throw new ApiException(ErrorCode.REQUEST_TIMED_OUT, "No answer.");
                     }
-                    return method.invoke(remote, arguments);
+                    return method.invoke(client.channel(), arguments);
                 });
+        return new Client(channel, client.clock(), Client.Limits.patient(0, client.retryMs()));
     }
 
     @Test

@@ -10,14 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.client.MirrorAlteration;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.tool.Tools;
-import io.barnabas.broker.tool.mirror.ClientRemote;
 import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.SystemPace;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
 import io.barnabas.harness.TestProcesses;
-import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
 import io.barnabas.protocol.mirror.MirrorAction;
 import org.junit.jupiter.api.Tag;
@@ -96,15 +95,14 @@ class MirrorSentencesIT extends OnMirrorPair {
     @Test
     void aWatchTellsWithTheTimeThatADetachHasHaltedACopy() {
         pair.mirror("tried", 1);
-        var pace = new SystemPace(() -> false);
+        var clock = new SystemClientClock(() -> false);
         try (var client = target.client()) {
-            var migration = new Migration(new ClientRemote(client, pace), null, pace, new NoOutput());
+            var migration = new Migration(client.useClock(clock), null, clock, new NoOutput());
             var halt = new MirrorTopicChange()
                     .name("tried")
                     .topicId(migration.state().topic("tried").topicId())
                     .reason(HaltReason.DETACH.sentence());
-            migration.alter(
-                    new AlterMirrorRequest().action(MirrorAction.STOP.code()).topics(List.of(halt)));
+            migration.alter(new MirrorAlteration(MirrorAction.STOP).topics(List.of(halt)));
         }
         var watch = new Running(target.servers(), "", "mirror sync --watch --topics tried");
         watch.awaitNotice("is making them writable: tried.");

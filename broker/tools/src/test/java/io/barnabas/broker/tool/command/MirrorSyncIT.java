@@ -11,9 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.tool.command.MirrorPair.End;
-import io.barnabas.broker.tool.mirror.ClientRemote;
 import io.barnabas.broker.tool.mirror.SourceGroups;
-import io.barnabas.broker.tool.mirror.SystemPace;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -120,9 +118,8 @@ class MirrorSyncIT extends OnMirrorPair {
         var consumer = target.join(name, protocol, name);
         try (consumer;
                 var client = target.client()) {
-            var remote = new ClientRemote(client, new SystemPace(() -> false));
-            assertEquals(Map.of(name, 1), SourceGroups.members(remote, name::equals));
-            assertEquals(Map.of(), SourceGroups.members(remote, "other"::equals));
+            assertEquals(Map.of(name, 1), SourceGroups.members(client, name::equals));
+            assertEquals(Map.of(), SourceGroups.members(client, "other"::equals));
             source.commit(name, name, new OffsetAndMetadata(2));
             assertTrue(target.done("mirror sync").contains(name + " are not copied, because it has members here"));
             assertNull(target.committed(name, name));

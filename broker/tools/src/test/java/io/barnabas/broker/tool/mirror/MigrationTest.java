@@ -15,16 +15,16 @@ class MigrationTest {
     void aClusterThatHangsUpOnlyOnOurRequestIsNotWaitedFor() {
         var kafka = new FakeCluster() {
             @Override
-            protected ApiMessage answer(int broker, ApiMessage request) {
+            public ApiMessage answer(int broker, ApiMessage request) {
                 return request instanceof MetadataRequest ? metadata(null) : null;
             }
         };
-        var migration = new Migration(kafka, servers -> kafka, kafka.pace(), new NoOutput());
-        long startMs = kafka.pace().nowMs();
+        var migration = new Migration(kafka.client(), servers -> kafka.client(), kafka.clock(), new NoOutput());
+        long startMs = kafka.clock().nowMs();
 
         var failure = assertThrows(ApiException.class, migration::state);
 
         assertTrue(failure.getMessage().endsWith("Are --server and --from swapped?"), failure::getMessage);
-        assertTrue(kafka.pace().nowMs() - startMs < 1_000);
+        assertTrue(kafka.clock().nowMs() - startMs < 1_000);
     }
 }

@@ -3,7 +3,7 @@ package io.barnabas.broker.tool.mirror.check;
 import java.util.List;
 import java.util.Optional;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.RecordBatch;
 
 /** Compares logs that nobody compacts: byte for byte, with markers and aborted batches. */
@@ -42,14 +42,14 @@ final class BatchComparison {
         return Optional.of(Difference.at(span.place(), Math.max(span.from(), batch.baseOffset()), what));
     }
 
-    private static Difference explain(Place place, RecordBatch source, RecordBatch copy) {
+    private static Difference explain(TopicPartition place, RecordBatch source, RecordBatch copy) {
         return Mismatches.ofBatches(place, source, copy)
                 .or(() -> firstRecord(place, source, copy))
                 .orElseGet(() ->
                         Difference.at(place, copy.baseOffset(), "The batch has the same records, but other bytes."));
     }
 
-    private static Optional<Difference> firstRecord(Place place, RecordBatch source, RecordBatch copy) {
+    private static Optional<Difference> firstRecord(TopicPartition place, RecordBatch source, RecordBatch copy) {
         try (var theirs = source.cursor();
                 var ours = copy.cursor()) {
             while (true) {

@@ -1,29 +1,23 @@
 package io.barnabas.broker.tool.mirror.check;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.client.AbortedTransactions;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.Errors;
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Pace;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.broker.tool.mirror.copy.TopicConfigs;
+import io.barnabas.broker.client.LogBound;
+import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.FetchRequest;
-import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.record.CorruptRecordsException;
 import io.barnabas.protocol.record.RecordBatch;
@@ -57,7 +51,6 @@ public final class BatchReader {
     private static final int EMPTY_ANSWERS_OF_A_GAP = 5;
 
     private static final int EMPTY_WAIT_MS = 500;
-    private static final int NO_SESSION = -1;
 
     /** What has been learned about a partition. */
     private static final class Reading {
@@ -70,16 +63,16 @@ public final class BatchReader {
         }
     }
 
-    private final Remote remote;
-    private final Pace pace;
-    private final Routes routes;
-    private final Map<Place, Reading> readings = new HashMap<>();
+    private final Client client;
+    private final ClientClock clock;
+    private final PartitionAdmin leaders;
+    private final Map<TopicPartition, Reading> readings = new HashMap<>();
     private long giveUpMs;
 
-    public BatchReader(Remote remote, Pace pace) {
-        this.remote = remote;
-        this.pace = pace;
-        routes = new Routes(remote);
+    public BatchReader(Client client) {
+        this.client = client;
+        clock = client.clock();
+        leaders = client.partitions();
     }
 
     /**
@@ -88,7 +81,7 @@ public final class BatchReader {
      *
      * @throws ApiException also if some of these offsets have been deleted, or have an old format
      */
-    public void read(Place place, long from, long to, Isolation isolation, Consumer<RecordBatch> batches) {
+    public void read(TopicPartition place, long from, long to, Isolation isolation, Consumer<RecordBatch> batches) {
         for (long offset = from; offset < to; ) {
             var piece = fetch(Map.of(place, offset), isolation).get(place);
             if (piece.kind() != Piece.Kind.BATCHES) {
@@ -114,17 +107,17 @@ public final class BatchReader {
      * @param offsets not empty; each must be below the end of its partition, or soon be
      * @return a piece of at least one partition, in the order of {@code offsets}
      */
-    public Map<Place, Piece> fetch(Map<Place, Long> offsets, Isolation isolation) {
+    public Map<TopicPartition, Piece> fetch(Map<TopicPartition, Long> offsets, Isolation isolation) {
         var pieces = sample(offsets, isolation);
         pieces.keySet().forEach(place -> readings.get(place).grow());
         return pieces;
     }
 
     /** Like {@link #fetch}, but takes little of each partition. */
-    public Map<Place, Piece> sample(Map<Place, Long> offsets, Isolation isolation) {
-        giveUpMs = pace.nowMs() + PATIENCE_MS;
+    public Map<TopicPartition, Piece> sample(Map<TopicPartition, Long> offsets, Isolation isolation) {
+        giveUpMs = clock.nowMs() + PATIENCE_MS;
         while (true) {
-            if (pace.isInterrupted()) {
+            if (clock.isInterrupted()) {
                 throw new ApiException(ErrorCode.REQUEST_TIMED_OUT, "The command was interrupted.");
             }
             var round = nextRound(offsets);
@@ -132,19 +125,19 @@ public final class BatchReader {
             if (!pieces.isEmpty()) {
                 return pieces;
             }
-            if (pace.nowMs() >= giveUpMs) {
+            if (clock.nowMs() >= giveUpMs) {
                 var first = round.keySet().iterator().next();
                 throw new ApiException(
                         ErrorCode.REQUEST_TIMED_OUT,
                         "Offset " + round.get(first) + " of " + first + " cannot be read: "
                                 + readings.get(first).trouble + ".");
             }
-            pace.pause(PAUSE_MS);
+            clock.pause(PAUSE_MS);
         }
     }
 
-    private Map<Place, Long> nextRound(Map<Place, Long> offsets) {
-        Map<Place, Long> round = new LinkedHashMap<>();
+    private Map<TopicPartition, Long> nextRound(Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, Long> round = new LinkedHashMap<>();
         int bytes = 0;
         for (var entry : offsets.entrySet()) {
             bytes += readings.computeIfAbsent(entry.getKey(), place -> new Reading()).wantedBytes;
@@ -156,75 +149,47 @@ public final class BatchReader {
         return round;
     }
 
-    private Map<Place, Piece> ask(Map<Place, Long> round, Isolation isolation) {
-        var byLeader = routes.byLeader(round.keySet());
-        Map<Integer, FetchRequest> requests = new TreeMap<>();
-        byLeader.forEach((leader, places) -> requests.put(leader, request(places, round, isolation)));
-        Map<Place, PartitionData> answers = new HashMap<>();
-        remote.askAll(requests).values().forEach(response -> collect((FetchResponse) response, answers));
-
-        Set<Place> firsts = new HashSet<>();
-        byLeader.values().forEach(places -> firsts.add(places.get(0)));
+    private Map<TopicPartition, Piece> ask(Map<TopicPartition, Long> round, Isolation isolation) {
+        var fetched = leaders.fetch(
+                round,
+                place -> readings.get(place).wantedBytes,
+                ROUND_BYTES,
+                first -> readings.get(first).emptyAnswers > 0 ? EMPTY_WAIT_MS : 0,
+                isolation == Isolation.COMMITTED);
+        if (fetched.throttleMs() > 0) {
+            giveUpMs = clock.nowMs() + fetched.throttleMs() + PATIENCE_MS;
+        }
+        var answers = fetched.answers();
         var starts = startsOfRefused(answers);
-        Map<Place, Piece> pieces = new LinkedHashMap<>();
+        Map<TopicPartition, Piece> pieces = new LinkedHashMap<>();
         round.forEach((place, offset) -> {
             var data = answers.get(place);
             if (data != null && data.errorCode() == ErrorCode.NONE.code()) {
-                take(place, offset, data, isolation, firsts.contains(place))
+                take(place, offset, data, isolation, fetched.firsts().contains(place))
                         .ifPresent(piece -> pieces.put(place, piece));
             } else if (starts.getOrDefault(place, offset) > offset) {
                 pieces.put(place, Piece.without(Piece.Kind.DELETED, starts.get(place), starts.get(place)));
-            } else {
+            } else if (data != null) {
                 miss(place, data);
             }
         });
         return pieces;
     }
 
-    private FetchRequest request(List<Place> places, Map<Place, Long> offsets, Isolation isolation) {
-        Map<String, FetchRequest.FetchTopic> topics = new LinkedHashMap<>();
-        for (var place : places) {
-            topics.computeIfAbsent(
-                            place.topic(),
-                            name -> new FetchRequest.FetchTopic().topic(name).topicId(routes.id(name)))
-                    .partitions()
-                    .add(new FetchRequest.FetchPartition()
-                            .partition(place.partition())
-                            .fetchOffset(offsets.get(place))
-                            .partitionMaxBytes(readings.get(place).wantedBytes));
-        }
-        return new FetchRequest()
-                .maxWaitMs(readings.get(places.get(0)).emptyAnswers > 0 ? EMPTY_WAIT_MS : 0)
-                .minBytes(1)
-                .maxBytes(ROUND_BYTES)
-                .isolationLevel((byte) (isolation == Isolation.COMMITTED ? 1 : 0))
-                .sessionEpoch(NO_SESSION)
-                .topics(new ArrayList<>(topics.values()));
-    }
-
-    private void collect(FetchResponse response, Map<Place, PartitionData> answers) {
-        if (response.throttleTimeMs() > 0) {
-            giveUpMs = pace.nowMs() + response.throttleTimeMs() + PATIENCE_MS;
-        }
-        for (var topic : response.responses()) {
-            var name = topic.topic().isEmpty() ? routes.name(topic.topicId()) : topic.topic();
-            topic.partitions().forEach(data -> answers.put(new Place(name, data.partitionIndex()), data));
-        }
-    }
-
     /** Kafka does not say on which side an offset is out of range. */
-    private Map<Place, Long> startsOfRefused(Map<Place, PartitionData> answers) {
+    private Map<TopicPartition, Long> startsOfRefused(Map<TopicPartition, PartitionData> answers) {
         var topics = new TreeSet<String>();
         answers.forEach((place, data) -> {
             if (data.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()) {
                 topics.add(place.topic());
             }
         });
-        return topics.isEmpty() ? Map.of() : Bounds.of(remote, topics, Bounds.Kind.START);
+        return client.partitions().bounds(topics, LogBound.START);
     }
 
     /** @param wasFirst only the first partition of a request is sure to get a batch of any size */
-    private Optional<Piece> take(Place place, long offset, PartitionData data, Isolation isolation, boolean wasFirst) {
+    private Optional<Piece> take(
+            TopicPartition place, long offset, PartitionData data, Isolation isolation, boolean wasFirst) {
         var reading = readings.get(place);
         long end = isolation == Isolation.COMMITTED ? data.lastStableOffset() : data.highWatermark();
         var piece = parse(place, offset, data, end);
@@ -248,11 +213,11 @@ public final class BatchReader {
 
     /** A broker also answers with nothing, for any length of time, while it waits for remote storage. */
     private boolean isTiered(String topic) {
-        return TopicConfigs.describe(remote, List.of(topic)).get(topic).configs().stream()
+        return client.configs().ofTopics(List.of(topic)).get(topic).configs().stream()
                 .anyMatch(config -> config.name().equals("remote.storage.enable") && "true".equals(config.value()));
     }
 
-    private static Piece parse(Place place, long offset, PartitionData data, long end) {
+    private static Piece parse(TopicPartition place, long offset, PartitionData data, long end) {
         var records = data.records() == null ? RecordBytes.EMPTY : data.records();
         try {
             return Piece.of(
@@ -264,11 +229,7 @@ public final class BatchReader {
         }
     }
 
-    private void miss(Place place, PartitionData data) {
-        routes.doubt(place.topic());
-        if (data == null) {
-            return;
-        }
+    private void miss(TopicPartition place, PartitionData data) {
         var error = ErrorCode.of(data.errorCode());
         if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
             readings.get(place).trouble = "its log ends before that";

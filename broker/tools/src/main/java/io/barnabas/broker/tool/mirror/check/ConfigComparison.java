@@ -14,8 +14,8 @@ final class ConfigComparison {
     private ConfigComparison() {}
 
     static void run(Migration migration, List<String> topics, Findings findings) {
-        var theirs = TopicConfigs.describe(migration.source(), topics);
-        var ours = TopicConfigs.describe(migration.target(), topics);
+        var theirs = migration.source().configs().ofTopics(topics);
+        var ours = migration.target().configs().ofTopics(topics);
         for (var topic : topics) {
             var copied = effective(ours.get(topic), "here");
             effective(theirs.get(topic), "at the source").forEach((key, value) -> {

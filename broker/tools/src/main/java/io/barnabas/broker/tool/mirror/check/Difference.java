@@ -2,7 +2,7 @@ package io.barnabas.broker.tool.mirror.check;
 
 import java.util.Comparator;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 
 /**
  * Something in which the copy differs from the source.
@@ -20,7 +20,7 @@ public record Difference(String topic, int partition, long offset, String what) 
         return new Difference(topic, -1, -1, what);
     }
 
-    static Difference at(Place place, long offset, String what) {
+    static Difference at(TopicPartition place, long offset, String what) {
         return new Difference(place.topic(), place.partition(), offset, what);
     }
 

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.tool.mirror.Bounds;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.message.MetadataResponse;
@@ -67,11 +67,11 @@ final class Extents {
 
     /** The copy follows the source, so it is asked first: whatever it has then, the source must have later. */
     private void measure(List<String> names) {
-        var ourStarts = copy.bounds(names, Bounds.Kind.START);
-        var ourEnds = copy.bounds(names, Bounds.Kind.HIGH_WATERMARK);
+        var ourStarts = copy.bounds(names, LogBound.START);
+        var ourEnds = copy.bounds(names, LogBound.HIGH_WATERMARK);
         // A topic that is still mirrored now had no records of its own when its end was read.
         var state = migration.state();
-        for (var theirs : source.remote().metadata(names).topics()) {
+        for (var theirs : source.client().metadata(names).topics()) {
             var topic = state.topic(theirs.name());
             if (topic == null) {
                 throw new ApiException(
@@ -81,8 +81,8 @@ final class Extents {
                 topics.put(topic.name(), topic);
             }
         }
-        var theirStarts = source.bounds(topics.keySet(), Bounds.Kind.START);
-        var theirEnds = source.bounds(topics.keySet(), Bounds.Kind.LOG_END);
+        var theirStarts = source.bounds(topics.keySet(), LogBound.START);
+        var theirEnds = source.bounds(topics.keySet(), LogBound.LOG_END);
         for (var place : new TreeSet<>(ourEnds.keySet())) {
             if (ourStarts.containsKey(place) && theirStarts.containsKey(place) && theirEnds.containsKey(place)) {
                 add(
@@ -146,7 +146,7 @@ final class Extents {
     }
 
     /** The offset of a partition in a list of the mirror; -1 if it has none. */
-    static long at(List<Long> offsets, Place place) {
+    static long at(List<Long> offsets, TopicPartition place) {
         return place.partition() < offsets.size() ? offsets.get(place.partition()) : -1;
     }
 }

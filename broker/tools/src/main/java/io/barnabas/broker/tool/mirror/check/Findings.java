@@ -2,7 +2,7 @@ package io.barnabas.broker.tool.mirror.check;
 
 import java.util.Optional;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 
 /** Keeps the first of the differences that are found, by topic, partition and offset. */
 final class Findings {
@@ -15,7 +15,7 @@ final class Findings {
     }
 
     /** Whether a difference at this offset would be the first. If not, nobody needs to look. */
-    boolean wouldBeFirst(Place place, long offset) {
+    boolean wouldBeFirst(TopicPartition place, long offset) {
         return first == null || Difference.ORDER.compare(Difference.at(place, offset, ""), first) < 0;
     }
 

@@ -8,12 +8,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Committed;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.broker.client.LogBound;
+import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.SourceGroups;
+import io.barnabas.protocol.TopicPartition;
 
 /**
  * Compares the offsets of groups. A sync copies them only now and then, so the offset of a group that is at work is
@@ -22,7 +23,7 @@ import io.barnabas.broker.tool.mirror.SourceGroups;
 final class GroupComparison {
     private final Migration migration;
     private final Set<String> topics;
-    private final Map<String, SortedMap<Place, Committed>> earlier = new TreeMap<>();
+    private final Map<String, SortedMap<TopicPartition, CommittedPosition>> earlier = new TreeMap<>();
     private final Set<String> refused = new TreeSet<>();
     private final Set<String> following = new TreeSet<>();
 
@@ -31,22 +32,21 @@ final class GroupComparison {
         this.migration = migration;
         this.topics = new TreeSet<>(topics);
         if (!topics.isEmpty()) {
-            var seen =
-                    SourceGroups.look(migration.source(), this.topics::contains, null, SourceGroups.Pending.TAKE_OLD);
+            var seen = SourceGroups.look(migration.source(), this.topics::contains, null, PendingOffsets.TAKE_OLD);
             earlier.putAll(seen.offsets());
             refused.addAll(seen.refused());
         }
     }
 
-    private Map<String, SortedMap<Place, Committed>> offsets(Remote remote) {
-        return SourceGroups.lastOffsets(remote, topics::contains, null);
+    private Map<String, SortedMap<TopicPartition, CommittedPosition>> offsets(Client client) {
+        return SourceGroups.lastOffsets(client, topics::contains, null);
     }
 
     void run(Findings findings) {
         if (earlier.isEmpty()) {
             return;
         }
-        var ends = Bounds.of(migration.target(), topics, Bounds.Kind.HIGH_WATERMARK);
+        var ends = migration.target().partitions().bounds(topics, LogBound.HIGH_WATERMARK);
         var ours = offsets(migration.target());
         var source = migration.source();
         var withMembers = SourceGroups.members(source, topics::contains).keySet();
@@ -84,7 +84,7 @@ final class GroupComparison {
         return refused;
     }
 
-    private static boolean isSame(Committed theirs, Committed ours) {
+    private static boolean isSame(CommittedPosition theirs, CommittedPosition ours) {
         return ours != null
                 && theirs.offset() == ours.offset()
                 && theirs.epoch() == ours.epoch()
@@ -92,7 +92,7 @@ final class GroupComparison {
                         .equals(Objects.requireNonNullElse(ours.metadata(), ""));
     }
 
-    private static String text(String group, Committed theirs, Committed ours) {
+    private static String text(String group, CommittedPosition theirs, CommittedPosition ours) {
         if (ours != null && ours.offset() == theirs.offset()) {
             return "The offset of group " + group + " has another epoch or other metadata than at the source.";
         }

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.check.BatchReader.Isolation;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.RecordBatch;
 
 /**
@@ -52,7 +52,7 @@ final class KeyCheck {
     /** Returns what is left for another pass. */
     private List<Span> pass(List<Span> group, List<Span> rests) {
         var memory = new Doubts.Memory(memoryBytes);
-        Map<Place, Doubts> doubts = new HashMap<>();
+        Map<TopicPartition, Doubts> doubts = new HashMap<>();
         group.forEach(span -> doubts.put(span.place(), new Doubts(memory)));
         lockstep.all(
                 rests,
@@ -65,10 +65,10 @@ final class KeyCheck {
                 .toList();
     }
 
-    private void judge(List<Span> group, Map<Place, Doubts> doubts) {
+    private void judge(List<Span> group, Map<TopicPartition, Doubts> doubts) {
         excuseChanged(group, doubts);
-        Map<Place, Map<Key, Long>> theirs = Map.of();
-        Map<Place, Map<Key, Long>> ours = Map.of();
+        Map<TopicPartition, Map<Key, Long>> theirs = Map.of();
+        Map<TopicPartition, Map<Key, Long>> ours = Map.of();
         for (int look = 0; look < LOOKS; look++) {
             var spans = withoutDeleted(doubted(group, doubts));
             theirs = lastValues(source, spans, doubts);
@@ -90,7 +90,7 @@ final class KeyCheck {
         }
     }
 
-    private static Difference difference(Place place, long atSource, long inCopy) {
+    private static Difference difference(TopicPartition place, long atSource, long inCopy) {
         return atSource > inCopy
                 ? Difference.at(
                         place, atSource, "At the source, this is the last record of its key. The copy lacks it.")
@@ -101,7 +101,7 @@ final class KeyCheck {
                                 + " the record, and has removed the tombstone or the marker before it was copied.");
     }
 
-    private List<Span> doubted(List<Span> group, Map<Place, Doubts> doubts) {
+    private List<Span> doubted(List<Span> group, Map<TopicPartition, Doubts> doubts) {
         return group.stream()
                 .filter(span -> !doubts.get(span.place()).keys().isEmpty())
                 .filter(span -> findings.wouldBeFirst(span.place(), span.from()))
@@ -110,8 +110,8 @@ final class KeyCheck {
 
     /** A topic may have both compaction and retention. */
     private List<Span> withoutDeleted(List<Span> spans) {
-        var theirs = source.boundsOf(spans, Bounds.Kind.START);
-        var ours = copy.boundsOf(spans, Bounds.Kind.START);
+        var theirs = source.boundsOf(spans, LogBound.START);
+        var ours = copy.boundsOf(spans, LogBound.START);
         return spans.stream()
                 .map(span -> span.startingAt(
                         Math.max(span.from(), Math.max(theirs.get(span.place()), ours.get(span.place())))))
@@ -119,14 +119,14 @@ final class KeyCheck {
     }
 
     /** Drops the doubts about keys that have a record beyond the compared offsets, on either side. */
-    private void excuseChanged(List<Span> group, Map<Place, Doubts> doubts) {
+    private void excuseChanged(List<Span> group, Map<TopicPartition, Doubts> doubts) {
         for (var side : List.of(source, copy)) {
             var spans = doubted(group, doubts);
-            var ends = side.boundsOf(spans, Bounds.Kind.LAST_STABLE);
+            var ends = side.boundsOf(spans, LogBound.LAST_STABLE);
             var tails = spans.stream()
                     .map(span -> new Span(span.place(), span.to(), ends.get(span.place())))
                     .toList();
-            Map<Place, Integer> extensions = new HashMap<>();
+            Map<TopicPartition, Integer> extensions = new HashMap<>();
             side.scan(tails, Isolation.COMMITTED, (rest, piece) -> {
                 var place = rest.place();
                 var read = new Span(place, rest.from(), piece.next());
@@ -144,8 +144,9 @@ final class KeyCheck {
     }
 
     /** For each doubted key that a side has not deleted, the offset of its last record. */
-    private static Map<Place, Map<Key, Long>> lastValues(Side side, List<Span> spans, Map<Place, Doubts> doubts) {
-        Map<Place, Map<Key, Long>> last = new HashMap<>();
+    private static Map<TopicPartition, Map<Key, Long>> lastValues(
+            Side side, List<Span> spans, Map<TopicPartition, Doubts> doubts) {
+        Map<TopicPartition, Map<Key, Long>> last = new HashMap<>();
         spans.forEach(span -> last.put(span.place(), new HashMap<>()));
         side.scan(spans, Isolation.COMMITTED, (rest, piece) -> {
             for (var batch : piece.committedBelow(rest.to())) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.check.BatchReader.Isolation;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.CorruptRecordsException;
 
 /**
@@ -47,8 +47,8 @@ final class Lockstep {
     }
 
     private void walk(List<Span> spans, Isolation isolation, Comparison comparison, boolean skips) {
-        Map<Place, Span> whole = new HashMap<>();
-        Map<Place, Long> offsets = new LinkedHashMap<>();
+        Map<TopicPartition, Span> whole = new HashMap<>();
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         for (var span : spans) {
             if (!span.isEmpty() && findings.wouldBeFirst(span.place(), span.from())) {
                 whole.put(span.place(), span);
@@ -57,7 +57,7 @@ final class Lockstep {
         }
         while (!offsets.isEmpty()) {
             var theirs = skips ? source.sample(offsets, isolation) : source.fetch(offsets, isolation);
-            Map<Place, Long> answered = new LinkedHashMap<>();
+            Map<TopicPartition, Long> answered = new LinkedHashMap<>();
             theirs.keySet().forEach(place -> answered.put(place, offsets.get(place)));
             var ours = skips ? copy.sample(answered, isolation) : copy.fetch(answered, isolation);
             ours.forEach((place, piece) -> {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.broker.client.LogBound;
+import io.barnabas.protocol.TopicPartition;
 
 /**
  * Finds transactions that stay open in the copy, because the source has compacted their markers away before they were
@@ -23,9 +23,9 @@ final class LostMarkers {
     /** @param spans of partitions that are still mirrored, each up to the high watermark that the copy has had */
     void find(List<Span> spans, Findings findings) {
         var open = openHere(spans);
-        var stable = source.boundsOf(spans, Bounds.Kind.LAST_STABLE);
-        var starts = source.boundsOf(spans, Bounds.Kind.START);
-        var ends = source.boundsOf(spans, Bounds.Kind.HIGH_WATERMARK);
+        var stable = source.boundsOf(spans, LogBound.LAST_STABLE);
+        var starts = source.boundsOf(spans, LogBound.START);
+        var ends = source.boundsOf(spans, LogBound.HIGH_WATERMARK);
         // What is open at the source too is no concern. Its last stable offset is never below its start.
         open.forEach((place, firstOffsets) ->
                 firstOffsets.values().removeIf(first -> Math.max(first, starts.get(place)) >= stable.get(place)));
@@ -59,9 +59,11 @@ final class LostMarkers {
     }
 
     /** The first offsets of the open transactions, by producer id. */
-    private Map<Place, Map<Long, Long>> openHere(List<Span> spans) {
-        Map<Place, Map<Long, Long>> open = new TreeMap<>();
-        OpenTransactions.of(copy.remote(), spans.stream().map(Span::place).toList())
+    private Map<TopicPartition, Map<Long, Long>> openHere(List<Span> spans) {
+        Map<TopicPartition, Map<Long, Long>> open = new TreeMap<>();
+        copy.client()
+                .partitions()
+                .openTransactions(spans.stream().map(Span::place).toList())
                 .forEach((place, producers) -> {
                     var firstOffsets = open.computeIfAbsent(place, key -> new TreeMap<>());
                     producers.forEach(each -> firstOffsets.put(each.producerId(), each.currentTxnStartOffset()));

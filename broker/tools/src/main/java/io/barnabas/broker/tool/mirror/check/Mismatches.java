@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatch;
 
@@ -14,7 +14,7 @@ final class Mismatches {
     private Mismatches() {}
 
     /** Looks only at the headers and the checksums. */
-    static Optional<Difference> ofBatches(Place place, RecordBatch source, RecordBatch copy) {
+    static Optional<Difference> ofBatches(TopicPartition place, RecordBatch source, RecordBatch copy) {
         long offset = Math.min(source.baseOffset(), copy.baseOffset());
         if (!source.crcIsValid() || !copy.crcIsValid()) {
             var side = copy.crcIsValid() ? "source" : "copy";
@@ -43,7 +43,7 @@ final class Mismatches {
                 "timestamps of the type " + batch.timestampType());
     }
 
-    static Optional<Difference> ofRecords(Place place, Record source, Record copy) {
+    static Optional<Difference> ofRecords(TopicPartition place, Record source, Record copy) {
         String what;
         if (!Objects.equals(source.key(), copy.key())) {
             what = "another key";

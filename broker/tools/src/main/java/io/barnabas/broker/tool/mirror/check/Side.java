@@ -7,26 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Pace;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.CorruptRecordsException;
 
 /** One of the two clusters that are compared. */
-record Side(Remote remote, BatchReader reader) {
-    static Side of(Remote remote, Pace pace) {
-        return new Side(remote, new BatchReader(remote, pace));
+record Side(Client client, BatchReader reader) {
+    static Side of(Client client) {
+        return new Side(client, new BatchReader(client));
     }
 
-    Map<Place, Long> bounds(Collection<String> topics, Bounds.Kind kind) {
-        return topics.isEmpty() ? Map.of() : Bounds.of(remote, topics, kind);
+    Map<TopicPartition, Long> bounds(Collection<String> topics, LogBound kind) {
+        return client.partitions().bounds(topics, kind);
     }
 
     /** The bounds of the topics of some spans. */
-    Map<Place, Long> boundsOf(Collection<Span> spans, Bounds.Kind kind) {
+    Map<TopicPartition, Long> boundsOf(Collection<Span> spans, LogBound kind) {
         return bounds(
                 spans.stream().map(span -> span.place().topic()).distinct().toList(), kind);
     }
@@ -37,8 +36,8 @@ record Side(Remote remote, BatchReader reader) {
      * @param visitor gets the rest of a span and its first piece, and returns what is then left to read
      */
     void scan(List<Span> spans, BatchReader.Isolation isolation, BiFunction<Span, Piece, Span> visitor) {
-        Map<Place, Span> rests = new HashMap<>();
-        Map<Place, Long> offsets = new LinkedHashMap<>();
+        Map<TopicPartition, Span> rests = new HashMap<>();
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
         for (var span : spans) {
             if (!span.isEmpty()) {
                 rests.put(span.place(), span);

@@ -1,9 +1,9 @@
 package io.barnabas.broker.tool.mirror.check;
 
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 
 /** The offsets of a partition from {@code from} up to, but without, {@code to}. */
-record Span(Place place, long from, long to) {
+record Span(TopicPartition place, long from, long to) {
     boolean isEmpty() {
         return from >= to;
     }

@@ -1,31 +1,31 @@
 package io.barnabas.broker.tool.mirror.check;
 
+import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.tool.mirror.Output;
-import io.barnabas.broker.tool.mirror.Pace;
 
 /** Counts what has been compared, and shows it now and then. */
 final class Tally {
     private static final long SHOW_EVERY_MS = 2_000;
 
-    private final Pace pace;
+    private final ClientClock clock;
     private final Output output;
     private long shownMs;
     private long offsets;
     private long bytes;
     private long uncopied;
 
-    Tally(Pace pace, Output output) {
-        this.pace = pace;
+    Tally(ClientClock clock, Output output) {
+        this.clock = clock;
         this.output = output;
-        shownMs = pace.nowMs();
+        shownMs = clock.nowMs();
     }
 
     void add(long moreOffsets, long moreBytes) {
         offsets += moreOffsets;
         bytes += moreBytes;
-        if (pace.nowMs() - shownMs >= SHOW_EVERY_MS) {
-            shownMs = pace.nowMs();
+        if (clock.nowMs() - shownMs >= SHOW_EVERY_MS) {
+            shownMs = clock.nowMs();
             output.progress("Compared " + offsets + " offsets, " + new Size(bytes) + ".");
         }
     }

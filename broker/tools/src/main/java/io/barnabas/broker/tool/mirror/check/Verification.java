@@ -9,12 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.tool.mirror.Bounds;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.check.BatchReader.Isolation;
-import io.barnabas.broker.tool.mirror.copy.TopicConfigs;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeConfigsResponse;
 
 /**
@@ -37,7 +36,7 @@ public final class Verification {
     Verification(Migration migration, long keyBytes) {
         this.migration = migration;
         this.keyBytes = keyBytes;
-        tally = new Tally(migration.pace(), migration.output());
+        tally = new Tally(migration.clock(), migration.output());
     }
 
     /**
@@ -50,8 +49,8 @@ public final class Verification {
         if (topics.isEmpty()) {
             return Optional.empty();
         }
-        var source = Side.of(migration.source(), migration.pace());
-        var copy = Side.of(migration.target(), migration.pace());
+        var source = Side.of(migration.source());
+        var copy = Side.of(migration.target());
         var findings = new Findings();
         var extents = Extents.of(migration, source, copy, topics, findings);
         tally.addUncopied(extents.uncopied());
@@ -87,8 +86,8 @@ public final class Verification {
     /** While a topic is mirrored, only the source's policy can excuse a missing record. */
     private static Set<String> compacted(Side source, Side copy, Extents extents) {
         var names = extents.topics().stream().map(topic -> topic.name()).toList();
-        var theirs = TopicConfigs.describe(source.remote(), names);
-        var ours = TopicConfigs.describe(copy.remote(), names);
+        var theirs = source.client().configs().ofTopics(names);
+        var ours = copy.client().configs().ofTopics(names);
         Set<String> compacted = new HashSet<>();
         for (var topic : extents.topics()) {
             var name = topic.name();
@@ -120,8 +119,8 @@ public final class Verification {
     }
 
     private static List<Span> unstableParts(Side source, Side copy, List<Span> spans) {
-        var ours = copy.boundsOf(spans, Bounds.Kind.LAST_STABLE);
-        var theirs = source.boundsOf(spans, Bounds.Kind.LAST_STABLE);
+        var ours = copy.boundsOf(spans, LogBound.LAST_STABLE);
+        var theirs = source.boundsOf(spans, LogBound.LAST_STABLE);
         return spans.stream()
                 .map(span -> span.notBefore(ours.get(span.place())).notBefore(theirs.get(span.place())))
                 .toList();
@@ -130,8 +129,8 @@ public final class Verification {
     /** Ends each span before the first transaction whose outcome is not known, or not the same, on both sides. */
     private static List<Span> stableParts(
             Side source, Side copy, Extents extents, List<Span> spans, Findings findings) {
-        var ours = copy.boundsOf(spans, Bounds.Kind.LAST_STABLE);
-        var theirs = source.boundsOf(spans, Bounds.Kind.LAST_STABLE);
+        var ours = copy.boundsOf(spans, LogBound.LAST_STABLE);
+        var theirs = source.boundsOf(spans, LogBound.LAST_STABLE);
         var waiting = spans.stream()
                 .filter(span -> Extents.isMirrored(extents.topicOf(span)) && ours.get(span.place()) < span.to())
                 .toList();
@@ -142,7 +141,7 @@ public final class Verification {
                 .filter(span -> !span.isEmpty() && !Extents.isMirrored(extents.topicOf(span)))
                 .map(span -> new Span(span.place(), span.to(), ours.get(span.place())))
                 .toList();
-        Map<Place, Long> torn = new HashMap<>();
+        Map<TopicPartition, Long> torn = new HashMap<>();
         copy.scan(sinceMove, Isolation.COMMITTED, (rest, piece) -> {
             piece.aborted().forEach(transaction -> torn.merge(rest.place(), transaction.firstOffset(), Math::min));
             return rest.startingAt(rest.to());

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.text.Size;
-import io.barnabas.broker.tool.mirror.Bounds;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.copy.SourceTopics;
@@ -76,7 +76,10 @@ public final class Verify {
                 moved.put(topic.name(), topic);
             }
         }
-        Bounds.of(migration.source(), moved.keySet(), Bounds.Kind.HIGH_WATERMARK)
+        migration
+                .source()
+                .partitions()
+                .bounds(moved.keySet(), LogBound.HIGH_WATERMARK)
                 .forEach((place, end) -> {
                     long movedAt =
                             Math.max(0, Extents.at(moved.get(place.topic()).movedAtOffsets(), place));

@@ -10,6 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.RequestPortions;
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.Operation;
@@ -20,7 +22,6 @@ import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.broker.tool.mirror.FenceNotes;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -37,7 +38,7 @@ final class AclSync {
     AclSync(Migration migration, SyncReport report) {
         this.migration = migration;
         this.report = report;
-        here = new AclAdmin(migration.target()::ask);
+        here = new AclAdmin(migration.target());
     }
 
     /**
@@ -76,13 +77,13 @@ final class AclSync {
     }
 
     /** Whether the source has ACLs, or hides them, and the target has no authorizer. */
-    static boolean wouldExpose(Remote source, Remote target) {
+    static boolean wouldExpose(Client source, Client target) {
         return !enforcesAcls(target, acls -> true) && enforcesAcls(source, acls -> !acls.isEmpty());
     }
 
-    private static boolean enforcesAcls(Remote cluster, Predicate<List<Acl>> count) {
+    private static boolean enforcesAcls(Client cluster, Predicate<List<Acl>> count) {
         try {
-            return count.test(new AclAdmin(cluster::ask).list(ALL));
+            return count.test(new AclAdmin(cluster).list(ALL));
         } catch (ApiException e) {
             return switch (e.error()) {
                 case CLUSTER_AUTHORIZATION_FAILED -> true;
@@ -92,9 +93,9 @@ final class AclSync {
         }
     }
 
-    private Optional<List<Acl>> ofSource(Remote source) {
+    private Optional<List<Acl>> ofSource(Client source) {
         try {
-            return Optional.of(new AclAdmin(source::ask).list(ALL));
+            return Optional.of(new AclAdmin(source).list(ALL));
         } catch (ApiException e) {
             if (e.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
                 report.warnings()
@@ -161,7 +162,7 @@ final class AclSync {
     private void inOrder(Collection<Acl> acls, Permission first, Consumer<List<Acl>> change) {
         var parts = acls.stream().collect(Collectors.partitioningBy(acl -> acl.permission() == first));
         for (var part : List.of(parts.get(true), parts.get(false))) {
-            for (var some : Portions.of(part, ACLS_AT_ONCE)) {
+            for (var some : RequestPortions.of(part, ACLS_AT_ONCE)) {
                 change.accept(some);
                 report.count(Copied.ACLS, some.size());
             }

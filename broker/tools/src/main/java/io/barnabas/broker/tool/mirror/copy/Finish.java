@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
@@ -51,7 +51,7 @@ public final class Finish {
         warnings.forEach(migration.output()::warn);
         var what = "the source " + state.newest().sourceClusterId() + ", and the way back to it.";
         if (confirmed) {
-            migration.alter(new AlterMirrorRequest().action(MirrorAction.FINISH.code()));
+            migration.alter(new MirrorAlteration(MirrorAction.FINISH));
             Sync.awaitBrokers(migration);
         }
         tell(

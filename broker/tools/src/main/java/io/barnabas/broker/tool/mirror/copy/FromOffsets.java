@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.LogBound;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
 /** The offsets at which the operator lets copies begin, for example behind records in a format that we cannot store. */
@@ -23,8 +23,8 @@ public final class FromOffsets {
      *
      * @throws IllegalArgumentException with a sentence for the user
      */
-    public static Map<Place, Long> parse(List<String> values) {
-        Map<Place, Long> offsets = new TreeMap<>();
+    public static Map<TopicPartition, Long> parse(List<String> values) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
         for (var text : values.stream()
                 .flatMap(value -> Stream.of(value.split(",", -1)))
                 .toList()) {
@@ -33,7 +33,7 @@ public final class FromOffsets {
                 throw new IllegalArgumentException(
                         "--from-offset needs TOPIC:PARTITION=OFFSET, such as orders:0=1500, not \"" + text + "\".");
             }
-            var place = new Place(parts.group(1), Integer.parseInt(parts.group(2)));
+            var place = new TopicPartition(parts.group(1), Integer.parseInt(parts.group(2)));
             if (offsets.put(place, Long.parseLong(parts.group(3))) != null) {
                 throw new IllegalArgumentException("--from-offset names " + place + " twice.");
             }
@@ -42,20 +42,25 @@ public final class FromOffsets {
     }
 
     /** The offsets with which a copy was made. */
-    static Map<Place, Long> of(MirrorTopic copy) {
-        Map<Place, Long> offsets = new TreeMap<>();
+    static Map<TopicPartition, Long> of(MirrorTopic copy) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
         for (int index = 0; index < copy.fromOffsets().size(); index++) {
             if (copy.fromOffsets().get(index) >= 0) {
-                offsets.put(new Place(copy.name(), index), copy.fromOffsets().get(index));
+                offsets.put(
+                        new TopicPartition(copy.name(), index),
+                        copy.fromOffsets().get(index));
             }
         }
         return offsets;
     }
 
     /** Refuses offsets that the source does not have, and warns of the records that the others leave out. */
-    static void check(Remote source, Map<Place, Long> offsets, Set<String> topics, SyncReport report) {
-        var named =
-                offsets.keySet().stream().map(Place::topic).distinct().sorted().toList();
+    static void check(Client source, Map<TopicPartition, Long> offsets, Set<String> topics, SyncReport report) {
+        var named = offsets.keySet().stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .sorted()
+                .toList();
         for (var topic : named) {
             if (!topics.contains(topic)) {
                 throw Words.refusal(
@@ -63,8 +68,8 @@ public final class FromOffsets {
                                 + " that has a copy, give it to \"barnabas mirror recopy\".");
             }
         }
-        var starts = Bounds.of(source, named, Bounds.Kind.START);
-        var ends = Bounds.of(source, named, Bounds.Kind.HIGH_WATERMARK);
+        var starts = source.partitions().bounds(named, LogBound.START);
+        var ends = source.partitions().bounds(named, LogBound.HIGH_WATERMARK);
         new TreeMap<>(offsets).forEach((place, offset) -> {
             if (!starts.containsKey(place)) {
                 throw Words.refusal("--from-offset names the partition " + place + ", which the source does not have.");

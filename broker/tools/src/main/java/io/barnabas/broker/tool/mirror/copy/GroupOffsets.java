@@ -11,13 +11,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.tool.mirror.Committed;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.SourceGroups;
-import io.barnabas.broker.tool.mirror.SourceGroups.Pending;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 
 /**
@@ -25,10 +25,10 @@ import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
  * either a copy from before a reset there, or progress that a consumer has made here. Notes tell them apart.
  */
 public final class GroupOffsets {
-    private final Remote source;
-    private final Pending pending;
-    private final SortedMap<String, SortedMap<Place, Committed>> theirs;
-    private final SortedMap<String, SortedMap<Place, Committed>> ours = new TreeMap<>();
+    private final Client source;
+    private final PendingOffsets pending;
+    private final SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> theirs;
+    private final SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> ours = new TreeMap<>();
     private final SortedMap<String, ListedGroup> groupsHere = new TreeMap<>();
     private final SortedSet<String> refused;
     private final MirrorState state;
@@ -36,7 +36,7 @@ public final class GroupOffsets {
     private final Imports copies;
 
     /** Reads both clusters, and changes nothing. */
-    public GroupOffsets(Migration migration, Set<String> topics, Pending pending) {
+    public GroupOffsets(Migration migration, Set<String> topics, PendingOffsets pending) {
         this.pending = pending;
         source = migration.source();
         var seen = SourceGroups.look(source, topics::contains, null, pending);
@@ -54,17 +54,20 @@ public final class GroupOffsets {
 
     /** Whether an offset that we have not seen at the source does not exist there. */
     private boolean seesAll() {
-        return pending != Pending.LEAVE_OUT;
+        return pending != PendingOffsets.LEAVE_OUT;
     }
 
-    private void readOurs(Remote target, Set<String> topics) {
-        groupsHere.putAll(SourceGroups.list(target));
+    private void readOurs(Client target, Set<String> topics) {
+        groupsHere.putAll(target.groups().listComplete());
         var known = groupsHere.keySet().stream()
                 .filter(group -> theirs.containsKey(group) || groups.contains(List.of(group)))
                 .toList();
-        ours.putAll(
-                SourceGroups.look(target, topics::contains, known, pending == Pending.WAIT ? pending : Pending.TAKE_OLD)
-                        .offsets());
+        ours.putAll(SourceGroups.look(
+                        target,
+                        topics::contains,
+                        known,
+                        pending == PendingOffsets.WAIT ? pending : PendingOffsets.TAKE_OLD)
+                .offsets());
     }
 
     /** Another sync may have copied newer offsets meanwhile, and only its coordinator knows that a group is gone. */
@@ -81,7 +84,7 @@ public final class GroupOffsets {
         }
     }
 
-    private boolean isFurtherHere(String group, Place place) {
+    private boolean isFurtherHere(String group, TopicPartition place) {
         var there = there(group).get(place);
         return there == null ? seesAll() : here(group).get(place).offset() > there.offset();
     }
@@ -93,11 +96,11 @@ public final class GroupOffsets {
         return all;
     }
 
-    public SortedMap<Place, Committed> there(String group) {
+    public SortedMap<TopicPartition, CommittedPosition> there(String group) {
         return theirs.getOrDefault(group, Collections.emptySortedMap());
     }
 
-    public SortedMap<Place, Committed> here(String group) {
+    public SortedMap<TopicPartition, CommittedPosition> here(String group) {
         return ours.getOrDefault(group, Collections.emptySortedMap());
     }
 
@@ -110,8 +113,8 @@ public final class GroupOffsets {
     }
 
     /** Where consumers of this cluster have taken a group further than it is at the source. */
-    public List<Place> progressHere(String group) {
-        List<Place> places = new ArrayList<>();
+    public List<TopicPartition> progressHere(String group) {
+        List<TopicPartition> places = new ArrayList<>();
         byTopic(here(group)).forEach((topic, offsets) -> {
             if (!copies.hasVersion(List.of(group, topic), version(offsets))) {
                 offsets.keySet().stream()
@@ -132,7 +135,7 @@ public final class GroupOffsets {
     }
 
     /** Notes the offsets before and after these changes as copies. Call it before the commit, which may fail. */
-    void remember(Migration migration, Map<String, SortedMap<Place, Committed>> changes) {
+    void remember(Migration migration, Map<String, SortedMap<TopicPartition, CommittedPosition>> changes) {
         changes.keySet().forEach(group -> groups.add(List.of(group)));
         for (var group : theirs.keySet()) {
             var changed = new TreeMap<>(here(group));
@@ -151,18 +154,19 @@ public final class GroupOffsets {
     }
 
     /** Whether the source is known to have come at least as far in all these partitions. */
-    private boolean isCovered(String group, Collection<Place> places) {
+    private boolean isCovered(String group, Collection<TopicPartition> places) {
         return places.stream().allMatch(place -> there(group).containsKey(place) && !isFurtherHere(group, place));
     }
 
-    private static SortedMap<String, SortedMap<Place, Committed>> byTopic(SortedMap<Place, Committed> offsets) {
-        SortedMap<String, SortedMap<Place, Committed>> topics = new TreeMap<>();
+    private static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> byTopic(
+            SortedMap<TopicPartition, CommittedPosition> offsets) {
+        SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> topics = new TreeMap<>();
         offsets.forEach((place, committed) ->
                 topics.computeIfAbsent(place.topic(), name -> new TreeMap<>()).put(place, committed));
         return topics;
     }
 
-    private static List<String> version(SortedMap<Place, Committed> offsets) {
+    private static List<String> version(SortedMap<TopicPartition, CommittedPosition> offsets) {
         return offsets.entrySet().stream()
                 .map(entry ->
                         entry.getKey().partition() + "=" + entry.getValue().offset())

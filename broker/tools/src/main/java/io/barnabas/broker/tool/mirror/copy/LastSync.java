@@ -1,12 +1,10 @@
 package io.barnabas.broker.tool.mirror.copy;
 
-import java.util.List;
 import java.util.Optional;
 
+import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.protocol.message.AlterMirrorRequest;
-import io.barnabas.protocol.message.AlterMirrorRequest.MirrorNoteChange;
 import io.barnabas.protocol.mirror.MirrorAction;
 
 /** What the mirror remembers of the last sync without problems. If the source is lost, nobody else can tell. */
@@ -16,9 +14,8 @@ public final class LastSync {
     private LastSync() {}
 
     static void record(Migration migration, int heldBackGroups) {
-        var note = new MirrorNoteChange().key(HELD_BACK_NOTE).value(Integer.toString(heldBackGroups));
         migration.alter(
-                new AlterMirrorRequest().action(MirrorAction.SYNCED.code()).notes(List.of(note)));
+                new MirrorAlteration(MirrorAction.SYNCED).note(HELD_BACK_NOTE, Integer.toString(heldBackGroups)));
     }
 
     /** The state must have its notes. */

@@ -8,14 +8,15 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.MirrorAlteration;
+import io.barnabas.broker.client.RequestPortions;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.AlterMirrorRequest;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorPartitionChange;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicConfig;
@@ -44,15 +45,15 @@ final class NewCopies {
      * out: with our defaults, it might lose records.
      */
     NewCopies(
-            Remote source,
+            Client source,
             List<MetadataResponseTopic> topics,
             TargetSettings here,
             OptionalInt replicas,
             SyncReport report) {
         this.report = report;
         var defaults = here.topicDefaults();
-        var configs = TopicConfigs.describe(
-                source, topics.stream().map(MetadataResponseTopic::name).toList());
+        var configs = source.configs()
+                .ofTopics(topics.stream().map(MetadataResponseTopic::name).toList());
         for (var topic : topics) {
             var described = configs.get(topic.name());
             if (described.errorCode() != ErrorCode.NONE.code()) {
@@ -117,7 +118,7 @@ final class NewCopies {
         return changes;
     }
 
-    void beginAt(Map<Place, Long> offsets) {
+    void beginAt(Map<TopicPartition, Long> offsets) {
         new TreeMap<>(offsets).forEach((place, offset) -> {
             if (changes.containsKey(place.topic())) {
                 changes.get(place.topic())
@@ -141,9 +142,9 @@ final class NewCopies {
     static List<MirrorTopicChange> send(
             Migration migration, MirrorAction action, Collection<MirrorTopicChange> changes, SyncReport report) {
         List<MirrorTopicChange> made = new ArrayList<>();
-        for (var some : Portions.of(changes, RECORDS_AT_ONCE, NewCopies::records)) {
+        for (var some : RequestPortions.of(changes, RECORDS_AT_ONCE, NewCopies::records)) {
             try {
-                migration.alter(new AlterMirrorRequest().action(action.code()).topics(some));
+                migration.alter(new MirrorAlteration(action).topics(some));
                 made.addAll(some);
             } catch (ApiException e) {
                 if (!isAboutATopic(e.error())) {
@@ -152,7 +153,7 @@ final class NewCopies {
                     report.problems()
                             .add("The topic " + some.get(0).name() + " is not copied in full: " + e.getMessage());
                 } else {
-                    Portions.of(some, (some.size() + 1) / 2)
+                    RequestPortions.of(some, (some.size() + 1) / 2)
                             .forEach(half -> made.addAll(send(migration, action, half, report)));
                 }
             }

@@ -10,15 +10,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.tool.mirror.Committed;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.broker.tool.mirror.SourceGroups;
-import io.barnabas.broker.tool.mirror.SourceGroups.Pending;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorCommits;
@@ -26,12 +25,12 @@ import io.barnabas.protocol.mirror.MirrorCommits;
 /** Copies the committed offsets of groups once. */
 final class OffsetSync {
     /** Clients take this for "no offset". Unlike OffsetDelete, a commit is refused if its turn has passed. */
-    private static final Committed NONE = new Committed(-1, -1, "");
+    private static final CommittedPosition NONE = new CommittedPosition(-1, -1, "");
 
     private final Migration migration;
     private final SyncReport report;
     private final long turn;
-    private final SortedMap<String, SortedMap<Place, Committed>> changes = new TreeMap<>();
+    private final SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> changes = new TreeMap<>();
 
     /** The turn must have been read before this is called, so that no older offsets go out under a newer one. */
     OffsetSync(Migration migration, SyncReport report, long turn) {
@@ -51,7 +50,7 @@ final class OffsetSync {
             return;
         }
         var names = copies.stream().map(MirrorTopic::name).collect(Collectors.toCollection(TreeSet::new));
-        var offsets = new GroupOffsets(migration, names, isLast ? Pending.WAIT : Pending.LEAVE_OUT);
+        var offsets = new GroupOffsets(migration, names, isLast ? PendingOffsets.WAIT : PendingOffsets.LEAVE_OUT);
         if (!isLast) {
             report.warnings().addAll(offsets.blindSpots());
         }
@@ -88,7 +87,7 @@ final class OffsetSync {
     }
 
     /** The offsets on a successor with the same name mean other records. */
-    private void keepToOriginals(Remote source, List<MirrorTopic> copies, MirrorState state) {
+    private void keepToOriginals(Client source, List<MirrorTopic> copies, MirrorState state) {
         var originals = new SourceTopics(
                 source.metadata(copies.stream().map(MirrorTopic::name).toList()));
         var intact = copies.stream()
@@ -132,7 +131,7 @@ final class OffsetSync {
         changes.values().removeIf(Map::isEmpty);
     }
 
-    private static long end(MirrorState state, Place place) {
+    private static long end(MirrorState state, TopicPartition place) {
         return state.led(place.topic(), place.partition())
                 .map(LedPartition::highWatermark)
                 .orElse(-1L);
@@ -140,22 +139,20 @@ final class OffsetSync {
 
     private void commit() {
         Map<ErrorCode, List<String>> failed = new EnumMap<>(ErrorCode.class);
-        SourceGroups.commit(migration.target(), changes, MirrorCommits.memberId(turn))
-                .forEach((group, error) -> {
-                    switch (error) {
-                        case NONE ->
-                            report.count(Copied.OFFSETS, changes.get(group).size());
-                        case UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS -> report.holdBack(group, hasMembers(group));
-                        case ILLEGAL_GENERATION ->
-                            report.holdBack(
-                                    group,
-                                    "The offsets of the group " + group
-                                            + " are not copied, because a later command has changed the mirror.");
-                        default ->
-                            failed.computeIfAbsent(error, same -> new ArrayList<>())
-                                    .add(group);
-                    }
-                });
+        var offsets = migration.target().groups().offsets();
+        offsets.commit(changes, MirrorCommits.memberId(turn)).forEach((group, error) -> {
+            switch (error) {
+                case NONE -> report.count(Copied.OFFSETS, changes.get(group).size());
+                case UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS -> report.holdBack(group, hasMembers(group));
+                case ILLEGAL_GENERATION ->
+                    report.holdBack(
+                            group,
+                            "The offsets of the group " + group
+                                    + " are not copied, because a later command has changed the mirror.");
+                default ->
+                    failed.computeIfAbsent(error, same -> new ArrayList<>()).add(group);
+            }
+        });
         failed.forEach((error, groups) -> report.problems()
                 .add("The offsets of " + Words.some(groups) + " are not copied: " + error.message()
                         + (error == ErrorCode.COORDINATOR_NOT_AVAILABLE

@@ -6,20 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.client.BulkQuotaAdmin;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.RequestPortions;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.AlterClientQuotasRequest;
-import io.barnabas.protocol.message.AlterClientQuotasResponse;
-import io.barnabas.protocol.message.DescribeClientQuotasRequest;
-import io.barnabas.protocol.message.DescribeClientQuotasResponse;
 
 /** Lets the quotas here follow those of the source. */
 final class QuotaSync {
@@ -96,53 +92,33 @@ final class QuotaSync {
         }
     }
 
-    private static Map<Quota, Double> list(Remote cluster) {
-        DescribeClientQuotasResponse response = cluster.ask(new DescribeClientQuotasRequest());
-        Client.check(response.errorCode(), response.errorMessage());
+    private static Map<Quota, Double> list(Client cluster) {
         Map<Quota, Double> quotas = new LinkedHashMap<>();
-        for (var entry : response.entries()) {
-            SortedMap<String, String> entity = new TreeMap<>();
-            entry.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
-            entry.values().forEach(value -> quotas.put(new Quota(entity, value.key()), value.value()));
-        }
+        var all = new BulkQuotaAdmin(cluster).all();
+        all.forEach((entity, values) -> values.forEach((key, value) -> quotas.put(new Quota(entity, key), value)));
         return quotas;
     }
 
     /** Null removes a quota. Returns whether all changes were made. */
     private boolean alter(Map<Quota, Double> changes) {
         int before = report.problems().size();
-        for (var some : Portions.of(changes.keySet(), QUOTAS_AT_ONCE)) {
-            Map<Map<String, String>, AlterClientQuotasRequest.EntryData> entries = new LinkedHashMap<>();
-            for (var quota : some) {
-                var change = new AlterClientQuotasRequest.OpData().key(quota.key());
-                entries.computeIfAbsent(quota.entity(), QuotaSync::entry)
-                        .ops()
-                        .add(changes.get(quota) == null ? change.remove(true) : change.value(changes.get(quota)));
-            }
-            AlterClientQuotasResponse response =
-                    migration.target().ask(new AlterClientQuotasRequest().entries(List.copyOf(entries.values())));
-            for (var result : response.entries()) {
-                SortedMap<String, String> entity = new TreeMap<>();
-                result.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
-                var asked = entries.get(entity).ops();
+        for (var some : RequestPortions.of(changes.keySet(), QUOTAS_AT_ONCE)) {
+            Map<SortedMap<String, String>, Map<String, Double>> entities = new LinkedHashMap<>();
+            some.forEach(quota -> entities.computeIfAbsent(quota.entity(), first -> new LinkedHashMap<>())
+                    .put(quota.key(), changes.get(quota)));
+            new BulkQuotaAdmin(migration.target()).alter(entities).forEach((entity, result) -> {
+                var asked = List.copyOf(entities.get(entity).keySet());
                 if (result.errorCode() == ErrorCode.NONE.code()) {
                     report.count(Copied.QUOTAS, asked.size());
                 } else {
                     // A quota that only a vendor knows must not hold up the cut-over for ever.
                     boolean isUnknown = result.errorCode() == ErrorCode.INVALID_REQUEST.code();
                     (isUnknown ? report.warnings() : report.problems())
-                            .add("The quota " + new Quota(entity, asked.get(0).key()) + " is not copied: "
+                            .add("The quota " + new Quota(entity, asked.get(0)) + " is not copied: "
                                     + Words.reason(result.errorCode(), result.errorMessage()));
                 }
-            }
+            });
         }
         return report.problems().size() == before;
-    }
-
-    private static AlterClientQuotasRequest.EntryData entry(Map<String, String> entity) {
-        var entry = new AlterClientQuotasRequest.EntryData();
-        entity.forEach((type, name) -> entry.entity()
-                .add(new AlterClientQuotasRequest.EntityData().entityType(type).entityName(name)));
-        return entry;
     }
 }

@@ -8,15 +8,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
-import io.barnabas.broker.tool.mirror.Bounds;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
@@ -36,7 +36,7 @@ public final class Recopy {
     }
 
     /** Partitions without a new offset at which to begin keep theirs. Throws ApiException if it refuses. */
-    public void run(List<String> names, Map<Place, Long> fromOffsets, boolean confirmed) {
+    public void run(List<String> names, Map<TopicPartition, Long> fromOffsets, boolean confirmed) {
         var state = Migration.existing(migration.stateWithNotes());
         var all = List.copyOf(new TreeSet<>(names));
         var deleted = new TreeMap<>(state.deletedTopics());
@@ -56,7 +56,7 @@ public final class Recopy {
         if (!report.problems().isEmpty()) {
             throw Words.refusal(report.problems().get(0));
         }
-        Map<Place, Long> offsets = new TreeMap<>();
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
         var table = new Table("topic", "state", "discardedRecords");
         for (var copy : old) {
             requireStillAtSource(copy, source);
@@ -133,12 +133,15 @@ public final class Recopy {
     }
 
     /** The source may have lost records since they returned. */
-    private void requireStillAtSource(MirrorTopic copy, Remote source) {
+    private void requireStillAtSource(MirrorTopic copy, Client source) {
         if (copy.state() != MirrorTopicState.RETURNED.code()) {
             return;
         }
-        var theirs = Bounds.of(source, List.of(copy.name()), Bounds.Kind.HIGH_WATERMARK);
-        Bounds.of(migration.target(), List.of(copy.name()), Bounds.Kind.HIGH_WATERMARK)
+        var theirs = source.partitions().bounds(List.of(copy.name()), LogBound.HIGH_WATERMARK);
+        migration
+                .target()
+                .partitions()
+                .bounds(List.of(copy.name()), LogBound.HIGH_WATERMARK)
                 .forEach((place, end) -> {
                     if (theirs.getOrDefault(place, 0L) < end) {
                         throw Words.refusal(

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.tool.mirror.Attempts;
+import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.broker.tool.mirror.Migration;
 
 /** Finds out whether all our brokers reach the source. They may have another network and other files than a command. */
@@ -18,9 +18,9 @@ final class SourceReach {
 
     /** Waits for the brokers, and returns why they fail; empty if none does. */
     static Optional<String> problem(Migration migration) {
-        var pace = migration.pace();
-        var attempts = new Attempts(pace, Attempts.USUAL_MS);
-        long graceEndMs = pace.nowMs() + GRACE_MS;
+        var clock = migration.clock();
+        var attempts = new RetryWindow(clock, RetryWindow.USUAL_MS);
+        long graceEndMs = clock.nowMs() + GRACE_MS;
         long revision = migration.state().newest().revision();
         while (true) {
             var state = migration.state();
@@ -39,7 +39,9 @@ final class SourceReach {
                 return Optional.empty();
             }
             migration.output().progress("Waiting until each broker reaches the source ...");
-            if ((hasFailed && pace.nowMs() >= graceEndMs && migration.source().answersEverywhere())
+            if ((hasFailed
+                            && clock.nowMs() >= graceEndMs
+                            && migration.source().cluster().answersEverywhere())
                     || !attempts.another()) {
                 return Optional.of(failing.keySet().stream()
                         .collect(Collectors.groupingBy(failing::get, LinkedHashMap::new, Collectors.toList()))

@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.MirrorAlteration;
+import io.barnabas.broker.client.MirrorAlteration.CopySettings;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.AlterMirrorRequest;
-import io.barnabas.protocol.message.AlterMirrorRequest.MirrorNoteChange;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.mirror.MirrorAction;
 
@@ -46,21 +46,15 @@ public final class Start {
         var source = migration.source(servers);
         var metadata = source.metadata(null);
         checkSource(source, metadata.clusterId(), servers, before);
-        var request = new AlterMirrorRequest()
-                .action(MirrorAction.START.code())
-                .sourceClusterId(metadata.clusterId())
-                .sourceServers(servers)
-                .secured(options.secured())
-                .topicPattern(options.topics()
-                        .map(TopicChoice::text)
-                        .orElse(before.newest().topicPattern()))
-                .rateBytes(options.rate().orElse(before.newest().rateBytes()));
-        options.replicas().ifPresent(replicas -> request.notes()
-                .add(new MirrorNoteChange().key(NewCopies.REPLICAS_NOTE).value(Integer.toString(replicas))));
-        var copies = plan(source, new SourceTopics(metadata), TopicChoice.of(request.topicPattern()), options, before);
+        var settings = new CopySettings(
+                servers,
+                options.secured(),
+                options.topics().map(TopicChoice::text).orElse(before.newest().topicPattern()),
+                options.rate().orElse(before.newest().rateBytes()));
+        var copies = plan(source, new SourceTopics(metadata), TopicChoice.of(settings.topicPattern()), options, before);
         boolean copiesMore = !before.exists()
                 || !copies.changes().isEmpty()
-                || !request.topicPattern().equals(before.newest().topicPattern());
+                || !settings.topicPattern().equals(before.newest().topicPattern());
         if (copiesMore) {
             checkAuthorizer(source, options, confirmed);
         }
@@ -73,15 +67,17 @@ public final class Start {
                                     + "=PATH\".");
         }
         if (confirmed) {
-            migration.alter(request);
+            var start = MirrorAlteration.start(settings);
+            options.replicas().ifPresent(replicas -> start.note(NewCopies.REPLICAS_NOTE, Integer.toString(replicas)));
+            migration.alter(metadata.clusterId(), start);
             requireReach(before);
             new Sync(migration, options.passwords()).with(copies, report);
         }
-        tell(request, copies, confirmed);
+        tell(metadata.clusterId(), settings, copies, confirmed);
         report.check();
     }
 
-    private void checkSource(Remote source, String clusterId, String servers, MirrorState before) {
+    private void checkSource(Client source, String clusterId, String servers, MirrorState before) {
         if (clusterId == null || clusterId.isEmpty() || !source.supports(ApiKey.FETCH, FIRST_USABLE_FETCH)) {
             throw Words.refusal("The cluster at " + servers + " is too old. A source needs Apache Kafka 2.8 or later.");
         }
@@ -96,7 +92,7 @@ public final class Start {
         }
     }
 
-    private void checkAuthorizer(Remote source, StartOptions options, boolean confirmed) {
+    private void checkAuthorizer(Client source, StartOptions options, boolean confirmed) {
         if (options.withoutAcls() || !AclSync.wouldExpose(source, migration.target())) {
             return;
         }
@@ -109,7 +105,7 @@ public final class Start {
     }
 
     private NewCopies plan(
-            Remote source, SourceTopics originals, TopicChoice choice, StartOptions options, MirrorState before) {
+            Client source, SourceTopics originals, TopicChoice choice, StartOptions options, MirrorState before) {
         var chosen = originals.names().stream().filter(choice::matches).toList();
         if (chosen.isEmpty() && options.topics().isPresent() && !choice.isAll()) {
             throw Words.refusal("No topic that the source shows to its user matches \"" + choice.text()
@@ -146,7 +142,7 @@ public final class Start {
             throw Words.refusal(report.problems().get(0) + " Without them, our defaults could delete records.");
         }
         // A repeated command names the offsets that the first has used.
-        Map<Place, Long> offsets = new TreeMap<>(options.fromOffsets());
+        Map<TopicPartition, Long> offsets = new TreeMap<>(options.fromOffsets());
         before.topics().forEach(copy -> FromOffsets.of(copy).forEach(offsets::remove));
         FromOffsets.check(source, offsets, copies.changes().keySet(), report);
         copies.beginAt(offsets);
@@ -161,23 +157,16 @@ public final class Start {
         }
         var old = before.newest();
         if (migration.state().topics().isEmpty()) {
-            migration.alter(new AlterMirrorRequest().action(MirrorAction.FINISH.code()));
+            migration.alter(new MirrorAlteration(MirrorAction.FINISH));
         } else if (before.exists()) {
-            var replicas = new MirrorNoteChange()
-                    .key(NewCopies.REPLICAS_NOTE)
-                    .value(before.notes().get(NewCopies.REPLICAS_NOTE));
-            migration.alter(new AlterMirrorRequest()
-                    .action(MirrorAction.START.code())
-                    .sourceServers(old.sourceServers())
-                    .secured(old.secured())
-                    .topicPattern(old.topicPattern())
-                    .rateBytes(old.rateBytes())
-                    .notes(List.of(replicas)));
+            var settings = new CopySettings(old.sourceServers(), old.secured(), old.topicPattern(), old.rateBytes());
+            migration.alter(MirrorAlteration.start(settings)
+                    .note(NewCopies.REPLICAS_NOTE, before.notes().get(NewCopies.REPLICAS_NOTE)));
         }
         throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, problem.get() + " Nothing was changed.");
     }
 
-    private void tell(AlterMirrorRequest request, NewCopies copies, boolean confirmed) {
+    private void tell(String sourceId, CopySettings settings, NewCopies copies, boolean confirmed) {
         var table = new Table("topic", "partitions", "replicas", "configs");
         for (var change : copies.changes().values()) {
             var configs = change.configs().stream()
@@ -187,10 +176,10 @@ public final class Start {
         }
         SyncRuns.tell(migration.output(), report, Set.of());
         List<String> lines = new ArrayList<>(table.isEmpty() ? List.of() : table.lines());
-        var from = "from the cluster " + request.sourceClusterId() + " at " + request.sourceServers()
-                + (request.rateBytes() == 0
+        var from = "from the cluster " + sourceId + " at " + settings.servers()
+                + (settings.rateBytes() == 0
                         ? ", without a rate limit."
-                        : ", at up to " + new Size(request.rateBytes()) + "/s.");
+                        : ", at up to " + new Size(settings.rateBytes()) + "/s.");
         if (confirmed) {
             lines.add(report.summary());
             lines.add("The brokers copy " + from);
@@ -202,9 +191,9 @@ public final class Start {
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("started", confirmed);
-        json.put("sourceClusterId", request.sourceClusterId());
-        json.put("sourceServers", request.sourceServers());
-        json.put("rateBytes", request.rateBytes());
+        json.put("sourceClusterId", sourceId);
+        json.put("sourceServers", settings.servers());
+        json.put("rateBytes", settings.rateBytes());
         json.put("topics", table.maps());
         json.put("sync", report.json());
         migration.output().result(json, lines);

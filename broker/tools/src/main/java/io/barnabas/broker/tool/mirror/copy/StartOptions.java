@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.protocol.TopicPartition;
 
 /**
  * What the user has said about a mirror. What is empty stays as the mirror has it.
@@ -22,7 +22,7 @@ public record StartOptions(
         Optional<TopicChoice> topics,
         OptionalLong rate,
         OptionalInt replicas,
-        Map<Place, Long> fromOffsets,
+        Map<TopicPartition, Long> fromOffsets,
         Passwords passwords,
         boolean withoutAcls) {
     /** All topics of a source without security. */

@@ -26,7 +26,9 @@ public final class Status {
                 .map(report -> {
                     migration
                             .output()
-                            .result(report.json(), report.lines(migration.pace().nowMs()));
+                            .result(
+                                    report.json(),
+                                    report.lines(migration.clock().nowMs()));
                     return report.isWell();
                 })
                 .orElse(true);
@@ -37,10 +39,10 @@ public final class Status {
         var output = migration.output();
         var report = look(choice);
         report.ifPresent(first ->
-                output.result(first.json(), first.lines(migration.pace().nowMs())));
+                output.result(first.json(), first.lines(migration.clock().nowMs())));
         while (report.isPresent()) {
-            migration.pace().pause(INTERVAL_MS);
-            if (migration.pace().isInterrupted()) {
+            migration.clock().pause(INTERVAL_MS);
+            if (migration.clock().isInterrupted()) {
                 return report.get().isWell();
             }
             var said = Set.copyOf(report.get().remarks());

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.tool.mirror.Attempts;
+import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
@@ -123,7 +123,7 @@ public final class Sync {
 
     /** Returns whether the step has come to its end. */
     private boolean step(String what, SyncReport report, Runnable step) {
-        if (migration.pace().isInterrupted()) {
+        if (migration.clock().isInterrupted()) {
             throw Words.refusal("The sync was interrupted.");
         }
         migration.output().progress(what + " ...");
@@ -248,7 +248,7 @@ public final class Sync {
 
     /** Waits a while until all brokers know what has changed: a coordinator refuses offsets on an unknown topic. */
     static MirrorState awaitBrokers(Migration migration) {
-        var attempts = new Attempts(migration.pace(), SPREAD_MS);
+        var attempts = new RetryWindow(migration.clock(), SPREAD_MS);
         var state = migration.state();
         long revision = state.newest().revision();
         while (state.brokers().values().stream().anyMatch(broker -> broker.revision() < revision)

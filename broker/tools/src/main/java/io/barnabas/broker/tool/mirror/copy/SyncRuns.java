@@ -38,10 +38,10 @@ public final class SyncRuns {
     public void watch(TopicChoice choice) {
         Migration.existing(migration.state());
         reachSource();
-        var output = new TimedOutput(migration.output(), migration.pace());
+        var output = new TimedOutput(migration.output(), migration.clock());
         output.say("Syncing every " + INTERVAL_MS / 1_000 + " s. Only changes and problems are shown.");
         boolean hadProblems = false;
-        for (boolean isFirst = true; !migration.pace().isInterrupted(); isFirst = false) {
+        for (boolean isFirst = true; !migration.clock().isInterrupted(); isFirst = false) {
             var report = new SyncReport();
             try {
                 if (!migration.state().exists()) {
@@ -50,7 +50,7 @@ public final class SyncRuns {
                 }
                 sync.all(choice, report);
             } catch (ApiException e) {
-                if (migration.pace().isInterrupted()) {
+                if (migration.clock().isInterrupted()) {
                     return;
                 }
                 report.problems().add(e.getMessage() + " Trying again ...");
@@ -64,7 +64,7 @@ public final class SyncRuns {
             }
             hadProblems = !report.problems().isEmpty();
             said = now;
-            migration.pace().pause(INTERVAL_MS);
+            migration.clock().pause(INTERVAL_MS);
         }
     }
 

@@ -13,42 +13,23 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.config.ConfigSynonyms;
 import io.barnabas.broker.config.ConfigTable;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.DescribeClusterRequest;
-import io.barnabas.protocol.message.DescribeClusterResponse;
-import io.barnabas.protocol.message.DescribeConfigsRequest;
-import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
-import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 
 /** The settings of the brokers that take the copy. Each may have its own file, so all are asked. */
 final class TargetSettings {
-    private static final byte BROKER = 4;
 
     private final List<Map<String, DescribeConfigsResourceResult>> brokers = new ArrayList<>();
     private final int registered;
 
     /** Without the right to read the settings, nothing is known about them. */
-    TargetSettings(Remote target) {
-        DescribeClusterResponse cluster = target.ask(new DescribeClusterRequest().includeFencedBrokers(true));
-        Client.check(cluster.errorCode(), cluster.errorMessage());
-        registered = cluster.brokers().size();
-        Map<Integer, DescribeConfigsRequest> requests = new TreeMap<>();
-        for (var broker : target.metadata(List.of()).brokers()) {
-            var resource = new DescribeConfigsResource()
-                    .resourceType(BROKER)
-                    .resourceName(Integer.toString(broker.nodeId()))
-                    .configurationKeys(null);
-            requests.put(broker.nodeId(), new DescribeConfigsRequest().resources(List.of(resource)));
-        }
-        for (var response : target.askAll(requests).values()) {
-            for (var result : ((DescribeConfigsResponse) response).results()) {
-                if (result.errorCode() == ErrorCode.NONE.code()) {
-                    Map<String, DescribeConfigsResourceResult> byName = new HashMap<>();
-                    result.configs().forEach(config -> byName.put(config.name(), config));
-                    brokers.add(byName);
-                }
+    TargetSettings(Client target) {
+        registered = target.cluster().registered().brokers().size();
+        for (var result : target.configs().ofBrokers(target.brokerIds()).values()) {
+            if (result.errorCode() == ErrorCode.NONE.code()) {
+                Map<String, DescribeConfigsResourceResult> byName = new HashMap<>();
+                result.configs().forEach(config -> byName.put(config.name(), config));
+                brokers.add(byName);
             }
         }
     }

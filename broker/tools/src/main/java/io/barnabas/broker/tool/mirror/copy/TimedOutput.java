@@ -5,11 +5,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
+import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.tool.mirror.Output;
-import io.barnabas.broker.tool.mirror.Pace;
 
 /** Puts the time in front of each sentence, for a log that is read days later. */
-record TimedOutput(Output plain, Pace pace) implements Output {
+record TimedOutput(Output plain, ClientClock clock) implements Output {
     @Override
     public void say(String sentence) {
         plain.say(timed(sentence));
@@ -31,6 +31,6 @@ record TimedOutput(Output plain, Pace pace) implements Output {
     }
 
     private String timed(String sentence) {
-        return Instant.ofEpochMilli(pace.nowMs()).truncatedTo(ChronoUnit.SECONDS) + " " + sentence;
+        return Instant.ofEpochMilli(clock.nowMs()).truncatedTo(ChronoUnit.SECONDS) + " " + sentence;
     }
 }

@@ -1,11 +1,9 @@
 package io.barnabas.broker.tool.mirror.copy;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,19 +11,12 @@ import java.util.stream.Stream;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.ConfigType;
-import io.barnabas.broker.tool.mirror.Remote;
-import io.barnabas.protocol.message.DescribeConfigsRequest;
-import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
-import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
-import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
 
 /** Finds the configs with which a topic behaves here as it does at the source. */
 public final class TopicConfigs {
-    static final byte TOPIC = 2;
 
     private static final byte SET_BY_TOPIC = 1;
-    private static final int TOPICS_AT_ONCE = 500;
     private static final String RETENTION_MS = "retention.ms";
     private static final String RETENTION_BYTES = "retention.bytes";
     private static final String CLEANUP_POLICY = "cleanup.policy";
@@ -42,22 +33,6 @@ public final class TopicConfigs {
 
     private TopicConfigs(Map<String, String> defaults) {
         this.defaults = defaults;
-    }
-
-    /** Describes the configs of topics. The caller checks the error of each. */
-    public static SortedMap<String, DescribeConfigsResult> describe(Remote remote, Collection<String> topics) {
-        SortedMap<String, DescribeConfigsResult> results = new TreeMap<>();
-        for (var some : Portions.of(topics, TOPICS_AT_ONCE)) {
-            var request = new DescribeConfigsRequest();
-            some.forEach(name -> request.resources()
-                    .add(new DescribeConfigsResource()
-                            .resourceType(TOPIC)
-                            .resourceName(name)
-                            .configurationKeys(null)));
-            DescribeConfigsResponse response = remote.ask(request);
-            response.results().forEach(one -> results.put(one.resourceName(), one));
-        }
-        return results;
     }
 
     /** The defaults of a cluster that changes none. */

@@ -1,25 +1,19 @@
 package io.barnabas.broker.tool.mirror.copy;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
-import io.barnabas.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
-import io.barnabas.protocol.message.AlterUserScramCredentialsResponse;
-import io.barnabas.protocol.message.DescribeUserScramCredentialsRequest;
-import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse;
 
 /**
  * Creates the SCRAM users of the source that are missing here. It never changes a password, and removes no user: the
@@ -54,7 +48,7 @@ final class UserSync {
 
     private void copy(
             Map<String, Map<Scram, Integer>> theirs, Imports imports, Passwords passwords, Optional<String> own) {
-        var ours = list(migration.target());
+        var ours = new UserAdmin(migration.target()).all();
         List<String> missing = new ArrayList<>();
         List<String> kept = new ArrayList<>();
         List<String> creatable = new ArrayList<>();
@@ -95,9 +89,11 @@ final class UserSync {
         }
     }
 
-    private Optional<Map<String, Map<Scram, Integer>>> ofSource(Remote source) {
+    private Optional<Map<String, Map<Scram, Integer>>> ofSource(Client source) {
         try {
-            return Optional.of(list(source));
+            var users = new TreeMap<>(new UserAdmin(source).all());
+            users.values().removeIf(Map::isEmpty);
+            return Optional.of(users);
         } catch (ApiException e) {
             if (e.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
                 report.warnings()
@@ -111,31 +107,8 @@ final class UserSync {
         }
     }
 
-    private static Map<String, Map<Scram, Integer>> list(Remote cluster) {
-        // Null also means all, but Kafka then never answers a user who lacks the right.
-        DescribeUserScramCredentialsResponse response =
-                cluster.ask(new DescribeUserScramCredentialsRequest().users(List.of()));
-        Client.check(response.errorCode(), response.errorMessage());
-        Map<String, Map<Scram, Integer>> users = new TreeMap<>();
-        for (var user : response.results()) {
-            user.credentialInfos().forEach(info -> Scram.ofType(info.mechanism())
-                    .ifPresent(mechanism -> users.computeIfAbsent(user.user(), name -> new EnumMap<>(Scram.class))
-                            .put(mechanism, info.iterations())));
-        }
-        return users;
-    }
-
     private void create(String user, Scram mechanism, int theirIterations, String password) {
         int iterations = Math.max(Scram.MIN_ITERATIONS, Math.min(Scram.MAX_ITERATIONS, theirIterations));
-        byte[] salt = Scram.newSalt();
-        var credential = new ScramCredentialUpsertion()
-                .name(user)
-                .mechanism(mechanism.type())
-                .iterations(iterations)
-                .salt(salt)
-                .saltedPassword(mechanism.saltedPassword(password, salt, iterations));
-        AlterUserScramCredentialsResponse response =
-                migration.target().ask(new AlterUserScramCredentialsRequest().upsertions(List.of(credential)));
-        response.results().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+        new UserAdmin(migration.target()).alter(new UserAdmin.Changes(user).set(mechanism, password, iterations));
     }
 }

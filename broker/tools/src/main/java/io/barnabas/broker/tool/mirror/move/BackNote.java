@@ -2,8 +2,8 @@ package io.barnabas.broker.tool.mirror.move;
 
 import java.util.Optional;
 
+import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
 /**
@@ -22,12 +22,12 @@ record BackNote(long producerId, short producerEpoch) {
                 : Optional.empty();
     }
 
-    void addTo(AlterMirrorRequest request, MirrorTopic topic) {
-        Changes.note(request, key(topic), topic.topicId() + " " + producerId + " " + producerEpoch);
+    void addTo(MirrorAlteration request, MirrorTopic topic) {
+        request.note(key(topic), topic.topicId() + " " + producerId + " " + producerEpoch);
     }
 
-    static void removeIn(AlterMirrorRequest request, MirrorTopic topic) {
-        Changes.note(request, key(topic), null);
+    static void removeIn(MirrorAlteration request, MirrorTopic topic) {
+        request.note(key(topic), null);
     }
 
     private static String key(MirrorTopic topic) {

@@ -13,13 +13,9 @@ import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.tool.mirror.FenceNotes;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.Rights;
 import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.HeartbeatRequest;
-import io.barnabas.protocol.message.HeartbeatResponse;
-import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 
 /** Finds the rights that {@code back} would miss at the source, while the fence still keeps producers out. */
@@ -60,7 +56,7 @@ final class BackRights {
         var needed = new EnumMap<Operation, Set<String>>(
                 Map.of(Operation.READ, read, Operation.WRITE, written, Operation.DESCRIBE_CONFIGS, written));
 
-        MetadataResponse metadata = source.ask(describe(names));
+        var metadata = source.metadataWithRights(List.copyOf(names));
         var forecasts = forecasts(topics, metadata, acls);
         var unsure = new ArrayList<String>();
         needed.forEach((operation, on) -> {
@@ -75,8 +71,11 @@ final class BackRights {
             addRight(missing, operation, denied);
             addRight(unsure, operation, unknown);
         });
+        var brokers = metadata.brokers().stream().map(broker -> broker.nodeId()).toList();
         var groups = changed.keySet().stream()
-                .filter(group -> isRefused(source, group, metadata))
+                .filter(group -> !source.groups()
+                        .mayRead(group, brokers)
+                        .orElseThrow(() -> Waiting.notYet("No broker of the source answers.")))
                 .toList();
         if (!groups.isEmpty()) {
             missing.add("READ on " + Words.count(groups.size(), "group") + " (" + Words.some(groups) + ")");
@@ -104,15 +103,6 @@ final class BackRights {
         }
     }
 
-    private static MetadataRequest describe(Set<String> names) {
-        return new MetadataRequest()
-                .allowAutoTopicCreation(false)
-                .includeTopicAuthorizedOperations(true)
-                .topics(names.stream()
-                        .map(name -> new MetadataRequest.MetadataRequestTopic().name(name))
-                        .toList());
-    }
-
     private static Map<String, BackForecast> forecasts(Chosen topics, MetadataResponse metadata, Set<Acl> acls) {
         var forecasts = new TreeMap<String, BackForecast>();
         for (var topic : metadata.topics()) {
@@ -127,18 +117,5 @@ final class BackRights {
 
     private static List<Acl> fence(Chosen topics, String name) {
         return FenceNotes.acls(topics.state().notes(), name);
-    }
-
-    /**
-     * DescribeGroups names no operations for a group that is new to the source. A heartbeat of no member changes
-     * nothing, and any broker checks READ before all else.
-     */
-    private static boolean isRefused(Remote source, String group, MetadataResponse metadata) {
-        var heartbeat = new HeartbeatRequest().groupId(group).generationId(-1).memberId("");
-        var answer = metadata.brokers().stream()
-                .flatMap(broker -> source.askAll(Map.of(broker.nodeId(), heartbeat)).values().stream())
-                .findFirst()
-                .orElseThrow(() -> Waiting.notYet("No broker of the source answers."));
-        return ((HeartbeatResponse) answer).errorCode() == ErrorCode.GROUP_AUTHORIZATION_FAILED.code();
     }
 }

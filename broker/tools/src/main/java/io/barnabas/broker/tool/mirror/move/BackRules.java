@@ -2,13 +2,13 @@ package io.barnabas.broker.tool.mirror.move;
 
 import java.util.function.Consumer;
 
-import io.barnabas.broker.tool.mirror.Bounds;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.check.BatchReader;
 import io.barnabas.broker.tool.mirror.check.Depth;
 import io.barnabas.broker.tool.mirror.check.Verification;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.record.RecordBatch;
 
@@ -36,7 +36,7 @@ final class BackRules {
             return 0;
         }
         requireUnchangedSource(topics);
-        var reader = new BatchReader(migration.target(), migration.pace());
+        var reader = new BatchReader(migration.target());
         long records = 0;
         for (var place : topics.places()) {
             records += readNew(reader, topics, place, topics.movedAt(place), batch -> {});
@@ -53,7 +53,7 @@ final class BackRules {
                         + " at the source. Add the missing ones first.");
             }
         }
-        var ends = Bounds.of(migration.source(), topics.names(), Bounds.Kind.LOG_END);
+        var ends = migration.source().partitions().bounds(topics.names(), LogBound.LOG_END);
         for (var place : topics.places()) {
             long gained = ends.get(place) - topics.movedAt(place);
             if (gained != 0) {
@@ -75,7 +75,8 @@ final class BackRules {
      *
      * @return the number of records
      */
-    static long readNew(BatchReader reader, Chosen topics, Place place, long from, Consumer<RecordBatch> batches) {
+    static long readNew(
+            BatchReader reader, Chosen topics, TopicPartition place, long from, Consumer<RecordBatch> batches) {
         var led = topics.led(place);
         long to = led.highWatermark();
         if (to < topics.movedAt(place)) {
@@ -104,7 +105,7 @@ final class BackRules {
         return to - from;
     }
 
-    private static ApiException compacted(Place place, long offset) {
+    private static ApiException compacted(TopicPartition place, long offset) {
         return impossible("Compaction has removed new records of " + place + " at offset " + offset + " or after it.");
     }
 

@@ -4,15 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
+import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.protocol.message.AlterMirrorRequest;
-import io.barnabas.protocol.message.AlterMirrorRequest.MirrorNoteChange;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorPartitionChange;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 
-/** Builds and sends the AlterMirror requests for chosen topics. */
+/** Changes the mirror for chosen topics. */
 final class Changes {
     static final long ANY_TURN = -1;
 
@@ -29,19 +28,19 @@ final class Changes {
 
     /** Shuts out the commands that began earlier, and makes later looks at least as new as all that they changed. */
     long nextTurn() {
-        return migration.alter(new AlterMirrorRequest().action(MirrorAction.NEXT_TURN.code()));
+        return migration.alter(new MirrorAlteration(MirrorAction.NEXT_TURN));
     }
 
     /** A request that names the topics. They must fit into one: see {@link #portions}. */
-    static AlterMirrorRequest request(MirrorAction action, Chosen portion) {
-        var request = new AlterMirrorRequest().action(action.code());
+    static MirrorAlteration request(MirrorAction action, Chosen portion) {
+        var request = new MirrorAlteration(action);
         portion.topics().forEach(topic -> request.topics()
                 .add(new MirrorTopicChange().name(topic.name()).topicId(topic.topicId())));
         return request;
     }
 
     /** A request with the log ends here, which is refused if one of the leaders has changed since it was asked. */
-    static AlterMirrorRequest atLogEnds(MirrorAction action, Chosen portion) {
+    static MirrorAlteration atLogEnds(MirrorAction action, Chosen portion) {
         var request = request(action, portion);
         for (var change : request.topics()) {
             for (var place : Chosen.places(portion.state().topic(change.name()))) {
@@ -54,11 +53,6 @@ final class Changes {
             }
         }
         return request;
-    }
-
-    /** @param value null removes the note */
-    static void note(AlterMirrorRequest request, String key, String value) {
-        request.notes().add(new MirrorNoteChange().key(key).value(value));
     }
 
     /** Divides topics so that each part fits into a request. A topic stays whole. */
@@ -90,7 +84,7 @@ final class Changes {
     }
 
     /** Sends the action in a turn, and lets the caller add notes for each topic. */
-    void send(MirrorAction action, Chosen chosen, long turn, BiConsumer<AlterMirrorRequest, MirrorTopic> notes) {
+    void send(MirrorAction action, Chosen chosen, long turn, BiConsumer<MirrorAlteration, MirrorTopic> notes) {
         for (var portion : portions(chosen)) {
             var request = request(action, portion).turn(turn);
             portion.topics().forEach(topic -> notes.accept(request, topic));

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorFence;
@@ -48,24 +48,24 @@ record Chosen(MirrorState state, List<MirrorTopic> topics) {
         return topics.stream().map(MirrorTopic::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    List<Place> places() {
+    List<TopicPartition> places() {
         return topics.stream().flatMap(topic -> places(topic).stream()).toList();
     }
 
-    static List<Place> places(MirrorTopic topic) {
+    static List<TopicPartition> places(MirrorTopic topic) {
         return IntStream.range(0, topic.partitionCount())
-                .mapToObj(index -> new Place(topic.name(), index))
+                .mapToObj(index -> new TopicPartition(topic.name(), index))
                 .toList();
     }
 
     /** What the leader here says. */
-    LedPartition led(Place place) {
+    LedPartition led(TopicPartition place) {
         return state.led(place.topic(), place.partition())
                 .orElseThrow(() -> Waiting.notYet(place + " has no leader here."));
     }
 
     /** Where the copy ended. A partition that was added here later has nothing of the source. */
-    long movedAt(Place place) {
+    long movedAt(TopicPartition place) {
         var offsets = state.topic(place.topic()).movedAtOffsets();
         return place.partition() < offsets.size() ? Math.max(0, offsets.get(place.partition())) : 0;
     }

@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.tool.mirror.copy.SyncReport;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseBroker;
 
 /** Conditions on our copy, as steps for {@link Waiting}. */
@@ -24,7 +24,7 @@ final class Copy {
     }
 
     /** Each partition has at least these records, on all in-sync replicas. */
-    static void requireUpTo(Chosen topics, Map<Place, Long> ends) {
+    static void requireUpTo(Chosen topics, Map<TopicPartition, Long> ends) {
         for (var place : topics.places()) {
             var led = topics.led(place);
             long missing = ends.getOrDefault(place, 0L) - Math.min(led.highWatermark(), led.inSyncEnd());
@@ -36,7 +36,7 @@ final class Copy {
     }
 
     /** Each partition ends exactly where it does at the source, and has no open transaction. */
-    static void requireExactly(Chosen topics, Map<Place, Long> ends) {
+    static void requireExactly(Chosen topics, Map<TopicPartition, Long> ends) {
         requireUpTo(topics, ends);
         for (var place : topics.places()) {
             long ours = topics.led(place).logEnd();
@@ -57,7 +57,7 @@ final class Copy {
      *
      * @return the brokers that have replicas and are down
      */
-    static Set<Integer> requireInSync(Remote target, Chosen topics) {
+    static Set<Integer> requireInSync(Client target, Chosen topics) {
         var metadata = target.metadata(List.copyOf(topics.names()));
         var running =
                 metadata.brokers().stream().map(MetadataResponseBroker::nodeId).toList();

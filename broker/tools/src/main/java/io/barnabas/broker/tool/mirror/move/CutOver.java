@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.Output;
-import io.barnabas.broker.tool.mirror.SourceGroups.Pending;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.copy.GroupOffsets;
 import io.barnabas.protocol.ApiException;
@@ -49,7 +49,7 @@ public final class CutOver {
         }
         var json = new LinkedHashMap<String, Object>();
         if (!isForced && !toMove.isEmpty()) {
-            var offsets = waiting.get(() -> new GroupOffsets(migration, toMove.names(), Pending.TAKE_OLD));
+            var offsets = waiting.get(() -> new GroupOffsets(migration, toMove.names(), PendingOffsets.TAKE_OLD));
             var warnings =
                     waiting.get(() -> new GroupHandover(migration, options.keptGroups()).requireDecided(offsets));
             // A cut-over that runs says this with its result.
@@ -196,7 +196,7 @@ public final class CutOver {
     }
 
     private void report(Chosen moved, boolean hadMoved, Times times, Map<String, Object> json) {
-        long nowMs = migration.pace().nowMs();
+        long nowMs = migration.clock().nowMs();
         var pauseMs = times.quietSinceMs().map(sinceMs -> nowMs - sinceMs);
         var fencedMs = times.fencedSinceMs().map(sinceMs -> nowMs - sinceMs);
         json.put("pauseMs", pauseMs.orElse(null));

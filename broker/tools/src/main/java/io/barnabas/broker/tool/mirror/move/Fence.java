@@ -47,7 +47,7 @@ final class Fence {
         acls.requirePresent(only(Permission.ALLOW, ours), ours);
         acls.requirePresent(names.stream().map(FenceNotes::deny).toList(), ours);
         if (isOfThisCommand && sinceMs == null) {
-            sinceMs = migration.pace().nowMs();
+            sinceMs = migration.clock().nowMs();
         }
     }
 
@@ -77,7 +77,7 @@ final class Fence {
             notes.putAll(new FencePlan(migration.source(), allowsEveryone).notes(unfenced.names()));
             changes.send(MirrorAction.SET_FENCE, unfenced, turn, (request, topic) -> {
                 var key = FenceNotes.key(topic.name());
-                Changes.note(request, key, notes.get(key));
+                request.note(key, notes.get(key));
             });
         }
         names.forEach(name -> seen.put(name, FenceNotes.acls(notes, name)));
@@ -103,7 +103,7 @@ final class Fence {
                 MirrorAction.FENCE_LIFTED,
                 fenced,
                 turn,
-                (request, topic) -> Changes.note(request, FenceNotes.key(topic.name()), null));
+                (request, topic) -> request.note(FenceNotes.key(topic.name()), null));
     }
 
     private Chosen look(Set<String> names) {

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.tool.mirror.FenceNotes;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.Rights;
-import io.barnabas.protocol.message.MetadataResponse.MetadataResponseBroker;
 
 /**
  * Decides which ACLs a fence needs. If the source lets everybody use a topic without ACLs, the first ACL of a topic
@@ -22,10 +22,10 @@ import io.barnabas.protocol.message.MetadataResponse.MetadataResponseBroker;
 final class FencePlan {
     private static final String ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
 
-    private final Remote source;
+    private final Client source;
     private final Optional<Boolean> operatorsWord;
 
-    FencePlan(Remote source, Optional<Boolean> operatorsWord) {
+    FencePlan(Client source, Optional<Boolean> operatorsWord) {
         this.source = source;
         this.operatorsWord = operatorsWord;
     }
@@ -54,15 +54,15 @@ final class FencePlan {
         if (rights.lacks(Operation.CLUSTER_ACTION) || rights.lacks(Operation.DESCRIBE_CONFIGS)) {
             return true;
         }
-        int broker = source.metadata(List.of()).brokers().stream()
-                .mapToInt(MetadataResponseBroker::nodeId)
-                .min()
+        var broker = source.brokerIds().stream()
+                .findFirst()
+                .map(String::valueOf)
                 .orElseThrow(() -> Waiting.notYet("The source names no broker."));
-        var shown = Configs.ofBroker(source, broker, ALLOW_EVERYONE);
-        if (!shown.containsKey(ALLOW_EVERYONE)) {
+        var shown = source.configs().values(ConfigAdmin.Type.BROKER, List.of(broker), ALLOW_EVERYONE);
+        if (!shown.containsKey(broker)) {
             return operatorsWord.orElse(false);
         }
-        return Optional.ofNullable(shown.get(ALLOW_EVERYONE))
+        return Optional.ofNullable(shown.get(broker))
                 .map(value -> Boolean.parseBoolean(value.strip()))
                 .or(() -> operatorsWord)
                 .orElseThrow(() -> Words.refusal("The source has no ACL for " + Words.topics(bare) + ", and hides its "

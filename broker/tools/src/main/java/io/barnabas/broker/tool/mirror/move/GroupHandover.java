@@ -7,14 +7,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.tool.mirror.Committed;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.broker.tool.mirror.SourceGroups;
-import io.barnabas.broker.tool.mirror.SourceGroups.Pending;
 import io.barnabas.broker.tool.mirror.copy.GroupOffsets;
 import io.barnabas.broker.tool.mirror.copy.Sync;
+import io.barnabas.protocol.TopicPartition;
 
 /** Brings the offsets of groups here for the last time, and reads them back. */
 final class GroupHandover {
@@ -27,7 +27,7 @@ final class GroupHandover {
     }
 
     /** A step for {@link Waiting}. */
-    static void requireNoMembers(Remote cluster, Set<String> topics, String where) {
+    static void requireNoMembers(Client cluster, Set<String> topics, String where) {
         var members = SourceGroups.members(cluster, topics::contains);
         if (!members.isEmpty()) {
             throw Waiting.notYet("Groups still have members " + where + ": " + Words.some(members.keySet()) + ".");
@@ -40,9 +40,9 @@ final class GroupHandover {
      * @param ends where the partitions end on both sides
      * @return sentences about the groups whose offsets differ for a reason that waiting cannot remove
      */
-    List<String> require(Set<String> topics, long turn, Map<Place, Long> ends) {
+    List<String> require(Set<String> topics, long turn, Map<TopicPartition, Long> ends) {
         var report = Copy.requireComplete(new Sync(migration).groupOffsets(topics, turn, true));
-        var offsets = new GroupOffsets(migration, topics, Pending.WAIT);
+        var offsets = new GroupOffsets(migration, topics, PendingOffsets.WAIT);
         var warnings = requireDecided(offsets);
         for (var group : offsets.groups()) {
             var missing = new TreeMap<>(offsets.there(group));
@@ -71,7 +71,7 @@ final class GroupHandover {
         return warnings;
     }
 
-    private static String subject(String group, Place place, Committed there) {
+    private static String subject(String group, TopicPartition place, CommittedPosition there) {
         return "The offset " + there.offset() + " of the group " + group + " in " + place;
     }
 
@@ -100,10 +100,13 @@ final class GroupHandover {
     }
 
     /** The groups that read some of these topics, and also topics that stay where they are. */
-    static List<String> divided(Remote cluster, Set<String> moving, Predicate<String> stays) {
+    static List<String> divided(Client cluster, Set<String> moving, Predicate<String> stays) {
         var groups = new ArrayList<String>();
         SourceGroups.lastOffsets(cluster, topic -> true, null).forEach((group, offsets) -> {
-            var topics = offsets.keySet().stream().map(Place::topic).distinct().toList();
+            var topics = offsets.keySet().stream()
+                    .map(TopicPartition::topic)
+                    .distinct()
+                    .toList();
             var staying = topics.stream()
                     .filter(topic -> !moving.contains(topic) && stays.test(topic))
                     .toList();

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
@@ -17,7 +17,7 @@ final class Halt {
     private final Migration migration;
     private final MirrorAction action;
     private final HaltReason reason;
-    private Map<Place, Long> lastEnds = Map.of();
+    private Map<TopicPartition, Long> lastEnds = Map.of();
 
     Halt(Migration migration, MirrorAction action, HaltReason reason) {
         this.migration = migration;
@@ -49,7 +49,7 @@ final class Halt {
     }
 
     private void requireStill(Chosen topics) {
-        var ends = new TreeMap<Place, Long>();
+        var ends = new TreeMap<TopicPartition, Long>();
         for (var place : topics.places()) {
             var led = topics.led(place);
             if (led.inSyncEnd() < led.logEnd()) {

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.copy.LastSync;
+import io.barnabas.protocol.TopicPartition;
 
 /** What may be missing after a forced cut-over, as far as our brokers know. */
 final class Losses {
-    private final SortedMap<Place, Long> missing = new TreeMap<>();
+    private final SortedMap<TopicPartition, Long> missing = new TreeMap<>();
     private final List<String> sentences = new ArrayList<>();
 
     /** Look before the topics move: only then do the leaders know how far the source had come. */

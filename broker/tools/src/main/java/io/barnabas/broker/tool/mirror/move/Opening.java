@@ -1,20 +1,16 @@
 package io.barnabas.broker.tool.mirror.move;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.check.OpenTransactions;
-import io.barnabas.protocol.message.DescribeProducersResponse;
-import io.barnabas.protocol.message.WriteTxnMarkersRequest;
-import io.barnabas.protocol.message.WriteTxnMarkersRequest.WritableTxnMarker;
-import io.barnabas.protocol.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
-import io.barnabas.protocol.message.WriteTxnMarkersResponse;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.DescribeProducersResponse.ProducerState;
 
 /**
  * The end of a move or a detachment: the leaders take writes, and the transactions that were copied while open are
@@ -24,7 +20,7 @@ final class Opening {
     private static final long IDS_OF_A_CLUSTER = 1L << 32;
 
     private final Migration migration;
-    private final SortedMap<Long, SortedSet<Place>> aborted = new TreeMap<>();
+    private final SortedMap<Long, SortedSet<TopicPartition>> aborted = new TreeMap<>();
 
     Opening(Migration migration) {
         this.migration = migration;
@@ -45,7 +41,7 @@ final class Opening {
     /** A step for {@link Waiting}. */
     void attempt(Chosen topics) {
         topics.requireKnownEverywhere();
-        var blocked = new TreeSet<Place>();
+        var blocked = new TreeSet<TopicPartition>();
         for (var place : topics.places()) {
             var led = topics.led(place);
             if (!led.writable()) {
@@ -58,38 +54,24 @@ final class Opening {
         if (blocked.isEmpty()) {
             return;
         }
-        var names = blocked.stream().map(Place::topic).distinct().toList();
-        var leaders = Leaders.of(migration.target().metadata(names).topics());
-        OpenTransactions.of(migration.target(), blocked)
-                .forEach((place, open) -> abortCopied(topics, place, open, leaders.of(place)));
+        var leaders = migration.target().partitions();
+        leaders.openTransactions(blocked).forEach((place, open) -> abortCopied(topics, place, open, leaders));
         throw Waiting.notYet("The last copied records of " + blocked.first() + " are not stable yet.");
     }
 
-    private void abortCopied(
-            Chosen topics, Place place, List<DescribeProducersResponse.ProducerState> open, int leader) {
+    private void abortCopied(Chosen topics, TopicPartition place, List<ProducerState> open, PartitionAdmin leaders) {
         long firstId = topics.state().newest().firstProducerId();
-        var request = new WriteTxnMarkersRequest();
+        List<ProducerState> copied = new ArrayList<>();
         for (var producer : open) {
             boolean isOurs = producer.producerId() >= firstId && producer.producerId() - firstId < IDS_OF_A_CLUSTER;
             if (!isOurs) {
-                request.markers().add(abort(place, producer));
+                copied.add(producer);
                 aborted.computeIfAbsent(producer.producerId(), id -> new TreeSet<>())
                         .add(place);
             }
         }
-        if (!request.markers().isEmpty()) {
-            WriteTxnMarkersResponse written = migration.target().ask(leader, request);
-            written.errorCodes(code -> Client.check((short) code, null));
+        if (!copied.isEmpty()) {
+            leaders.abortTransactions(place, copied);
         }
-    }
-
-    private static WritableTxnMarker abort(Place place, DescribeProducersResponse.ProducerState producer) {
-        return new WritableTxnMarker()
-                .producerId(producer.producerId())
-                .producerEpoch((short) producer.producerEpoch())
-                .coordinatorEpoch(Math.max(0, producer.coordinatorEpoch()))
-                .transactionResult(false)
-                .topics(List.of(
-                        new WritableTxnMarkerTopic().name(place.topic()).partitionIndexes(List.of(place.partition()))));
     }
 }

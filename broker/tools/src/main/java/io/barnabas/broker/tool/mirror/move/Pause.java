@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.tool.mirror.Bounds;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.copy.Sync;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorAction;
 
 /** The part of a cut-over in which no application writes: from a quiet source to the decision that moves the topics. */
@@ -34,13 +34,13 @@ final class Pause {
 
     /** What has been done since the source last changed. */
     private static final class Quiet {
-        final Map<Place, Long> ends;
+        final Map<TopicPartition, Long> ends;
         final long sinceMs;
         boolean isSynced;
         long turn = Changes.ANY_TURN;
         Map<String, Map<Integer, Integer>> provenIn;
 
-        Quiet(Map<Place, Long> ends, long sinceMs) {
+        Quiet(Map<TopicPartition, Long> ends, long sinceMs) {
             this.ends = ends;
             this.sinceMs = sinceMs;
         }
@@ -87,7 +87,7 @@ final class Pause {
         if (!quiet.equals(before)) {
             throw Waiting.notYet(STILL_WRITTEN);
         }
-        if (migration.pace().isInterrupted()) {
+        if (migration.clock().isInterrupted()) {
             throw Words.refusal("Interrupted.");
         }
         move(ready);
@@ -103,8 +103,8 @@ final class Pause {
         var names = topics.names();
         GroupHandover.requireNoMembers(source, names, "at the source");
         // The last stable offset is at most the high watermark, and that at most the log end, which is read later.
-        var stable = Bounds.of(source, names, Bounds.Kind.LAST_STABLE);
-        var ends = Bounds.of(source, names, Bounds.Kind.LOG_END);
+        var stable = source.partitions().bounds(names, LogBound.LAST_STABLE);
+        var ends = source.partitions().bounds(names, LogBound.LOG_END);
         new TreeMap<>(ends).forEach((place, end) -> {
             if (!end.equals(stable.get(place))) {
                 throw Waiting.notYet(place + " has an open transaction or a write under way at the source,"
@@ -113,7 +113,7 @@ final class Pause {
         });
         quiet = before != null && before.ends.equals(ends)
                 ? before
-                : new Quiet(ends, migration.pace().nowMs());
+                : new Quiet(ends, migration.clock().nowMs());
         if (before != null && !quiet.equals(before) && before.ends.keySet().equals(ends.keySet())) {
             throw Waiting.notYet(STILL_WRITTEN);
         }
@@ -124,18 +124,18 @@ final class Pause {
      * after that, and not only at its end.
      */
     private void awaitQuietTime(Set<String> names) {
-        var pace = migration.pace();
+        var clock = migration.clock();
         var source = migration.source();
         long endMs = quiet.sinceMs + QUIET_MS;
-        while (endMs - pace.nowMs() > LOOK_MS && !pace.isInterrupted()) {
-            pace.pause(LOOK_MS);
-            if (!Bounds.of(source, names, Bounds.Kind.LOG_END).equals(quiet.ends)) {
+        while (endMs - clock.nowMs() > LOOK_MS && !clock.isInterrupted()) {
+            clock.pause(LOOK_MS);
+            if (!source.partitions().bounds(names, LogBound.LOG_END).equals(quiet.ends)) {
                 throw Waiting.notYet(STILL_WRITTEN);
             }
         }
-        long leftMs = endMs - pace.nowMs();
+        long leftMs = endMs - clock.nowMs();
         if (leftMs > 0) {
-            pace.pause(leftMs);
+            clock.pause(leftMs);
         }
     }
 
@@ -169,7 +169,7 @@ final class Pause {
         var portions = Changes.portions(topics);
         for (int i = 0; i < portions.size(); i++) {
             var request = Changes.atLogEnds(MirrorAction.MOVE, portions.get(i)).turn(quiet.turn);
-            Changes.note(request, HALFWAY, i == portions.size() - 1 ? null : "true");
+            request.note(HALFWAY, i == portions.size() - 1 ? null : "true");
             migration.alter(request);
         }
     }

@@ -3,11 +3,11 @@ package io.barnabas.broker.tool.mirror.move;
 import java.util.Map;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.tool.mirror.Bounds;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.copy.Sync;
+import io.barnabas.protocol.TopicPartition;
 
 /** All that a cut-over can do while the applications still run, so that their pause is short. */
 final class Preparation {
@@ -17,7 +17,7 @@ final class Preparation {
     private final Migration migration;
     private final Waiting waiting;
     private final Supplier<Chosen> look;
-    private Map<Place, Long> goal;
+    private Map<TopicPartition, Long> goal;
     private long goalMs;
     private long missedMs;
 
@@ -53,11 +53,11 @@ final class Preparation {
         boolean isNewGoal = goal == null;
         if (isNewGoal) {
             var names = look.get().names();
-            goalMs = migration.pace().nowMs();
-            goal = Bounds.of(migration.source(), names, Bounds.Kind.HIGH_WATERMARK);
+            goalMs = migration.clock().nowMs();
+            goal = migration.source().partitions().bounds(names, LogBound.HIGH_WATERMARK);
         }
         long lastMissedMs = missedMs;
-        missedMs = migration.pace().nowMs();
+        missedMs = migration.clock().nowMs();
         Copy.requireUpTo(look.get(), goal);
         goal = null;
         // Only a look that found records missing proves a lag. Slow answers do not.

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
+import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.check.Depth;
 import io.barnabas.broker.tool.mirror.check.Verification;
@@ -30,17 +31,21 @@ final class Proof {
     /** @param completeAtMs the copy has all that the source had at this time */
     void establish(Chosen topics, long completeAtMs) {
         var source = new SourceTopics(migration.source(), topics);
-        var configs = Configs.ofTopics(migration.source(), topics.names(), POLICY, TOMBSTONE_TIME);
+        var configs = migration.source().configs();
+        var policies = configs.values(ConfigAdmin.Type.TOPIC, topics.names(), POLICY);
+        var tombstoneTimes = configs.values(ConfigAdmin.Type.TOPIC, topics.names(), TOMBSTONE_TIME);
         verify(topics.names());
-        configs.forEach(
-                (name, values) -> bases.put(name, new Basis(source.epochs(name), expiry(values, completeAtMs))));
+        for (var name : topics.names()) {
+            long expiresMs = expiry(policies.get(name), tombstoneTimes.get(name), completeAtMs);
+            bases.put(name, new Basis(source.epochs(name), expiresMs));
+        }
     }
 
-    private static long expiry(Map<String, String> configs, long completeAtMs) {
-        if (!Objects.requireNonNullElse(configs.get(POLICY), "compact").contains("compact")) {
+    private static long expiry(String policy, String tombstoneTime, long completeAtMs) {
+        if (!Objects.requireNonNullElse(policy, "compact").contains("compact")) {
             return Long.MAX_VALUE;
         }
-        long keptMs = Long.parseLong(Objects.requireNonNullElse(configs.get(TOMBSTONE_TIME), "0"));
+        long keptMs = Long.parseLong(Objects.requireNonNullElse(tombstoneTime, "0"));
         return keptMs > Long.MAX_VALUE / 2 ? Long.MAX_VALUE : completeAtMs + keptMs;
     }
 
@@ -49,7 +54,7 @@ final class Proof {
      * same end, which our fetchers learn only with their next request.
      */
     void renew(Chosen topics, SourceTopics source) {
-        long nowMs = migration.pace().nowMs();
+        long nowMs = migration.clock().nowMs();
         var stale = topics.names();
         stale.removeIf(name -> bases.containsKey(name)
                 && bases.get(name).epochs().equals(source.epochs(name))

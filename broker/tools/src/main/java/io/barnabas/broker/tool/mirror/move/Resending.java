@@ -1,14 +1,11 @@
 package io.barnabas.broker.tool.mirror.move;
 
-import java.util.List;
-
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
+import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.tool.mirror.check.BatchReader;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.ProduceRequest;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ProduceResponse;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.Record;
@@ -25,18 +22,24 @@ final class Resending {
     /** The most that a record takes besides its content. */
     private static final int RECORD_OVERHEAD_BYTES = 21;
 
-    private final Remote source;
-    private final Place place;
+    private final Client source;
+    private final TopicPartition place;
     private final long movedAt;
     private final BackNote producer;
-    private final Leaders leaders;
+    private final PartitionAdmin leaders;
     private final int batchBytes;
     private RecordBatchBuilder builder;
     private long builderBytes;
     private long next;
 
     /** @param mostBytes the topic's {@code max.message.bytes} at the source */
-    Resending(Remote source, Place place, long movedAt, BackNote producer, Leaders leaders, int mostBytes) {
+    Resending(
+            Client source,
+            TopicPartition place,
+            long movedAt,
+            BackNote producer,
+            PartitionAdmin leaders,
+            int mostBytes) {
         this.source = source;
         this.place = place;
         this.movedAt = movedAt;
@@ -48,7 +51,7 @@ final class Resending {
 
     /** Refuses unless the source has only our records in this range. */
     void requireOurs(long from, long to) {
-        new BatchReader(source, source.pace()).read(place, from, to, BatchReader.Isolation.UNCOMMITTED, batch -> {
+        new BatchReader(source).read(place, from, to, BatchReader.Isolation.UNCOMMITTED, batch -> {
             if (batch.producerId() != producer.producerId() || batch.baseSequence() != sequenceAt(batch.baseOffset())) {
                 throw foreignWrite(batch.baseOffset());
             }
@@ -90,20 +93,7 @@ final class Resending {
         if (builder == null) {
             return;
         }
-        var data = new ProduceRequest.PartitionProduceData()
-                .index(place.partition())
-                .records(RecordBytes.of(builder.build()));
-        ProduceResponse response = source.ask(
-                leaders.of(place),
-                new ProduceRequest()
-                        .transactionalId(null)
-                        .acks((short) -1)
-                        .timeoutMs(Client.REQUEST_TIMEOUT_MS)
-                        .topicData(List.of(new ProduceRequest.TopicProduceData()
-                                .name(place.topic())
-                                .topicId(leaders.topicIds().get(place.topic()))
-                                .partitionData(List.of(data)))));
-        check(response.responses().get(0).partitionResponses().get(0));
+        check(leaders.append(place, RecordBytes.of(builder.build())));
         next += builder.count();
         builder = null;
         builderBytes = 0;

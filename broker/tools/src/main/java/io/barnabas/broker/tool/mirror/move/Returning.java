@@ -8,17 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.tool.mirror.Bounds;
-import io.barnabas.broker.tool.mirror.Committed;
+import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.broker.tool.mirror.check.BatchReader;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
-import io.barnabas.protocol.message.InitProducerIdRequest;
-import io.barnabas.protocol.message.InitProducerIdResponse;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.record.RecordBatch;
 
@@ -28,13 +27,13 @@ final class Returning {
     private static final String TIMESTAMP_TYPE = "message.timestamp.type";
 
     private final Migration migration;
-    private final Set<Place> complete = new HashSet<>();
+    private final Set<TopicPartition> complete = new HashSet<>();
 
     Returning(Migration migration) {
         this.migration = migration;
     }
 
-    private static boolean hasNewRecords(Chosen topics, Place place) {
+    private static boolean hasNewRecords(Chosen topics, TopicPartition place) {
         return topics.led(place).logEnd() > topics.movedAt(place);
     }
 
@@ -46,8 +45,8 @@ final class Returning {
     Optional<String> newTimestamps(Chosen topics) {
         var names = withNewRecords(topics).names();
         if (!names.isEmpty()) {
-            var configs = Configs.ofTopics(migration.source(), names, TIMESTAMP_TYPE);
-            names.removeIf(name -> !"LogAppendTime".equals(configs.get(name).get(TIMESTAMP_TYPE)));
+            var configs = migration.source().configs().values(ConfigAdmin.Type.TOPIC, names, TIMESTAMP_TYPE);
+            names.removeIf(name -> !"LogAppendTime".equals(configs.get(name)));
         }
         return names.isEmpty()
                 ? Optional.empty()
@@ -61,13 +60,7 @@ final class Returning {
         if (lacking.isEmpty()) {
             return;
         }
-        InitProducerIdResponse producer = migration
-                .source()
-                .ask(new InitProducerIdRequest()
-                        .transactionalId(null)
-                        .transactionTimeoutMs(Client.REQUEST_TIMEOUT_MS)
-                        .producerId(RecordBatch.NO_PRODUCER_ID)
-                        .producerEpoch(RecordBatch.NO_PRODUCER_EPOCH));
+        var producer = migration.source().partitions().newProducer();
         if (producer.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
             throw Words.refusal("The source's user needs the permission WRITE on the topics.");
         }
@@ -84,13 +77,13 @@ final class Returning {
             return;
         }
         var source = migration.source();
-        var names = places.stream().map(Place::topic).distinct().toList();
-        var leaders = new SourceTopics(source, topics).leaders();
-        var configs = Configs.ofTopics(source, names, MOST_BYTES);
-        var starts = Bounds.of(source, names, Bounds.Kind.START);
-        var replicated = Bounds.of(source, names, Bounds.Kind.HIGH_WATERMARK);
-        var ends = Bounds.of(source, names, Bounds.Kind.LOG_END);
-        var ours = new BatchReader(migration.target(), migration.pace());
+        var names = places.stream().map(TopicPartition::topic).distinct().toList();
+        var leaders = source.partitions().knowing(new SourceTopics(source, topics).all());
+        var configs = source.configs().values(ConfigAdmin.Type.TOPIC, names, MOST_BYTES);
+        var starts = source.partitions().bounds(names, LogBound.START);
+        var replicated = source.partitions().bounds(names, LogBound.HIGH_WATERMARK);
+        var ends = source.partitions().bounds(names, LogBound.LOG_END);
+        var ours = new BatchReader(migration.target());
         for (var place : places) {
             long movedAt = topics.movedAt(place);
             long end = Math.min(ends.get(place), topics.led(place).logEnd());
@@ -106,7 +99,7 @@ final class Returning {
                     movedAt,
                     note(topics, topics.state().topic(place.topic())),
                     leaders,
-                    Integer.parseInt(configs.get(place.topic()).get(MOST_BYTES)));
+                    Integer.parseInt(configs.get(place.topic())));
             resending.requireOurs(Math.max(movedAt, starts.get(place)), end);
             migration.output().progress("Writing the new records of " + place + " to the source.");
             resending.send(ours, topics, end);
@@ -119,7 +112,8 @@ final class Returning {
         GroupHandover.requireNoMembers(migration.target(), topics, "here");
         var ours = SourceGroups.offsets(migration.target(), topics::contains, null);
         var theirs = SourceGroups.offsets(migration.source(), topics::contains, ours.keySet());
-        SourceGroups.commit(migration.source(), changed(ours, theirs), "").forEach((group, error) -> {
+        var offsets = migration.source().groups().offsets();
+        offsets.commit(changed(ours, theirs), "").forEach((group, error) -> {
             if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.REBALANCE_IN_PROGRESS) {
                 throw Waiting.notYet("The group " + group + " has members at the source, so it takes no offsets.");
             }
@@ -131,16 +125,17 @@ final class Returning {
     }
 
     /** Our offsets that the source does not have. */
-    static SortedMap<String, SortedMap<Place, Committed>> changed(
-            Map<String, SortedMap<Place, Committed>> ours, Map<String, SortedMap<Place, Committed>> theirs) {
-        var changed = new TreeMap<String, SortedMap<Place, Committed>>();
+    static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> changed(
+            Map<String, SortedMap<TopicPartition, CommittedPosition>> ours,
+            Map<String, SortedMap<TopicPartition, CommittedPosition>> theirs) {
+        var changed = new TreeMap<String, SortedMap<TopicPartition, CommittedPosition>>();
         ours.forEach((group, offsets) -> offsets.forEach((place, here) -> {
             var there = theirs.containsKey(group) ? theirs.get(group).get(place) : null;
             if (there == null
                     || there.offset() != here.offset()
                     || !there.metadata().equals(here.metadata())) {
                 changed.computeIfAbsent(group, any -> new TreeMap<>())
-                        .put(place, new Committed(here.offset(), RecordBatch.NO_LEADER_EPOCH, here.metadata()));
+                        .put(place, new CommittedPosition(here.offset(), RecordBatch.NO_LEADER_EPOCH, here.metadata()));
             }
         }));
         return changed;

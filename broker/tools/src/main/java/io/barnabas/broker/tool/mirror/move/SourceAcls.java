@@ -3,9 +3,9 @@ package io.barnabas.broker.tool.mirror.move;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.Operation;
@@ -13,19 +13,17 @@ import io.barnabas.broker.client.access.PatternType;
 import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.ResourcePattern;
 import io.barnabas.broker.client.access.ResourceType;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.protocol.ApiException;
-import io.barnabas.protocol.message.DescribeAclsRequest;
 import io.barnabas.protocol.message.DescribeAclsResponse;
 
 /** Reads and changes the ACLs of topics at the source. */
 final class SourceAcls {
-    private final Remote source;
+    private final Client source;
     private final AclAdmin admin;
 
-    SourceAcls(Remote source) {
+    SourceAcls(Client source) {
         this.source = source;
-        admin = new AclAdmin(source::ask);
+        admin = new AclAdmin(source);
     }
 
     /** Whether the ACLs with this pattern apply to a topic. */
@@ -36,7 +34,7 @@ final class SourceAcls {
     }
 
     Set<Acl> all() {
-        return acls(source.ask(describe(null, PatternType.ANY)));
+        return Set.copyOf(explained(() -> admin.list(filter(null, PatternType.ANY))));
     }
 
     /**
@@ -78,25 +76,22 @@ final class SourceAcls {
         if (acls.isEmpty()) {
             return List.of();
         }
-        var requests = new TreeMap<Integer, DescribeAclsRequest>();
-        var request = describe(acls.iterator().next().principal(), PatternType.LITERAL);
-        source.metadata(List.of()).brokers().forEach(broker -> requests.put(broker.nodeId(), request));
-        var answers = source.askAll(requests);
-        if (answers.isEmpty() || answers.size() < requests.size()) {
+        var filter = filter(acls.iterator().next().principal(), PatternType.LITERAL);
+        var brokers = source.brokerIds();
+        var answers = source.cluster().acls(brokers, AclAdmin.listing(filter));
+        if (answers.isEmpty() || answers.size() < brokers.size()) {
             throw Waiting.notYet("A broker of the source does not answer.");
         }
-        var lists = answers.values().stream()
-                .map(answer -> acls((DescribeAclsResponse) answer))
-                .toList();
+        var lists = answers.values().stream().map(SourceAcls::acls).toList();
         return acls.stream()
                 .filter(acl -> lists.stream().anyMatch(listed -> listed.contains(acl) != shouldExist))
                 .toList();
     }
 
     /** @param principal null for all */
-    private static DescribeAclsRequest describe(String principal, PatternType pattern) {
+    private static Acl filter(String principal, PatternType pattern) {
         var topics = new ResourcePattern(ResourceType.TOPIC, null, pattern);
-        return AclAdmin.listing(new Acl(topics, principal, null, Operation.ANY, Permission.ANY));
+        return new Acl(topics, principal, null, Operation.ANY, Permission.ANY);
     }
 
     private static Set<Acl> acls(DescribeAclsResponse response) {

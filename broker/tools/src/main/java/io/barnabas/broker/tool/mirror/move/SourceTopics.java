@@ -1,11 +1,11 @@
 package io.barnabas.broker.tool.mirror.move;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
@@ -15,7 +15,7 @@ final class SourceTopics {
     private final Map<String, MetadataResponseTopic> byName = new TreeMap<>();
 
     /** @throws ApiException if a topic is no longer the one that was copied */
-    SourceTopics(Remote source, Chosen chosen) {
+    SourceTopics(Client source, Chosen chosen) {
         for (var topic : source.metadata(List.copyOf(chosen.names())).topics()) {
             if (topic.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                 // A broker that has just started may say so, too.
@@ -34,8 +34,8 @@ final class SourceTopics {
         }
     }
 
-    Leaders leaders() {
-        return Leaders.of(byName.values());
+    Collection<MetadataResponseTopic> all() {
+        return byName.values();
     }
 
     int partitionCount(String topic) {

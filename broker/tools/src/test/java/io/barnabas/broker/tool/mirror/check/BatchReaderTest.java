@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-import io.barnabas.broker.tool.mirror.Place;
 import io.barnabas.broker.tool.mirror.check.BatchReader.Isolation;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.record.ControlRecordType;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class BatchReaderTest {
-    private static final Place PLACE = new Place("t", 0);
+    private static final TopicPartition PLACE = new TopicPartition("t", 0);
     private static final String LARGE = "k=" + "v".repeat(100_000);
 
     private final FakeCluster cluster = new FakeCluster();
@@ -24,8 +24,7 @@ class BatchReaderTest {
 
     private List<Long> read(long from, long to, Isolation isolation) {
         var offsets = new ArrayList<Long>();
-        new BatchReader(cluster, cluster.pace())
-                .read(PLACE, from, to, isolation, batch -> offsets.add(batch.baseOffset()));
+        new BatchReader(cluster.client()).read(PLACE, from, to, isolation, batch -> offsets.add(batch.baseOffset()));
         return offsets;
     }
 

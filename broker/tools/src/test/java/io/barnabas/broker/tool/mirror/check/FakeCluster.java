@@ -3,16 +3,15 @@ package io.barnabas.broker.tool.mirror.check;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
-import io.barnabas.broker.tool.mirror.HurriedPace;
-import io.barnabas.broker.tool.mirror.Pace;
-import io.barnabas.broker.tool.mirror.Place;
-import io.barnabas.broker.tool.mirror.Remote;
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.HurriedClock;
+import io.barnabas.broker.client.InMemoryChannel;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeConfigsRequest;
 import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeMirrorRequest;
@@ -22,8 +21,10 @@ import io.barnabas.protocol.message.DescribeProducersRequest;
 import io.barnabas.protocol.message.DescribeProducersResponse;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ListOffsetsResponse;
+import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
@@ -31,14 +32,13 @@ import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.RecordBytes;
 
 /** Two brokers in memory, with a clock that only pauses move. They answer what a reader of records asks. */
-@SuppressWarnings("TypeParameterUnusedInFormals") // The signatures are those of Remote.
-public class FakeCluster implements Remote {
+public class FakeCluster implements InMemoryChannel {
     private static final int BROKERS = 2;
 
     final Map<String, MirrorTopic> mirror = new TreeMap<>();
     final Map<String, String> policies = new HashMap<>();
     final Map<String, Uuid> ids = new TreeMap<>();
-    final Map<Place, FakeLog> logs = new TreeMap<>();
+    final Map<TopicPartition, FakeLog> logs = new TreeMap<>();
     /** Runs before each fetch is answered. */
     Runnable beforeFetch = () -> {};
     /** Moves every partition to the next broker. */
@@ -47,15 +47,14 @@ public class FakeCluster implements Remote {
     boolean tiered;
     int fetches;
     int largestAnswerBytes;
-    private final Pace pace = new HurriedPace();
+    private final ClientClock clock = new HurriedClock();
 
     /** Creates the partition if it is new. */
     public FakeLog log(String topic, int partition) {
         ids.putIfAbsent(topic, new Uuid(1, topic.hashCode()));
-        return logs.computeIfAbsent(new Place(topic, partition), place -> new FakeLog());
+        return logs.computeIfAbsent(new TopicPartition(topic, partition), place -> new FakeLog());
     }
 
-    @Override
     public MetadataResponse metadata(List<String> topics) {
         var response = new MetadataResponse().clusterId("fake");
         for (int id = 0; id < BROKERS; id++) {
@@ -63,9 +62,9 @@ public class FakeCluster implements Remote {
         }
         for (var name : topics == null ? ids.keySet() : topics) {
             var topic = new MetadataResponseTopic().name(name).topicId(ids.getOrDefault(name, Uuid.ZERO));
-            for (var place = new Place(name, 0);
+            for (var place = new TopicPartition(name, 0);
                     logs.containsKey(place);
-                    place = new Place(name, place.partition() + 1)) {
+                    place = new TopicPartition(name, place.partition() + 1)) {
                 topic.partitions()
                         .add(new MetadataResponsePartition()
                                 .partitionIndex(place.partition())
@@ -78,12 +77,22 @@ public class FakeCluster implements Remote {
         return response;
     }
 
-    private int leader(Place place) {
+    private int leader(TopicPartition place) {
         return (place.partition() + elections) % BROKERS;
     }
 
-    protected ApiMessage answer(int broker, ApiMessage request) {
-        if (request instanceof FetchRequest fetch) {
+    @Override
+    public ApiMessage answer(int broker, ApiMessage request) {
+        if (request instanceof MetadataRequest describe) {
+            return metadata(
+                    describe.topics() == null
+                            ? null
+                            : describe.topics().stream()
+                                    .map(topic -> topic.name())
+                                    .toList());
+        } else if (request instanceof FindCoordinatorRequest) {
+            throw new AssertionError("Kafka would create __consumer_offsets");
+        } else if (request instanceof FetchRequest fetch) {
             return fetch(broker, fetch);
         } else if (request instanceof ListOffsetsRequest list) {
             return offsets(list);
@@ -106,7 +115,7 @@ public class FakeCluster implements Remote {
             var answered = new FetchResponse.FetchableTopicResponse().topicId(topic.topicId());
             response.responses().add(answered);
             for (var asked : topic.partitions()) {
-                var place = new Place(topic.topic(), asked.partition());
+                var place = new TopicPartition(topic.topic(), asked.partition());
                 var data = leader(place) == broker && topic.topicId().equals(ids.get(topic.topic()))
                         ? read(logs.get(place), asked, request.isolationLevel() == 1, bytes == 0)
                         : failed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -142,7 +151,7 @@ public class FakeCluster implements Remote {
             var answered = new ListOffsetsResponse.ListOffsetsTopicResponse().name(topic.name());
             response.topics().add(answered);
             for (var asked : topic.partitions()) {
-                var log = logs.get(new Place(topic.name(), asked.partitionIndex()));
+                var log = logs.get(new TopicPartition(topic.name(), asked.partitionIndex()));
                 long end = request.isolationLevel() == 1 ? log.stableEnd() : log.end();
                 answered.partitions()
                         .add(new ListOffsetsResponse.ListOffsetsPartitionResponse()
@@ -188,37 +197,11 @@ public class FakeCluster implements Remote {
         return response;
     }
 
-    @Override
-    public <R extends ApiMessage> R ask(ApiMessage request) {
-        return ask(0, request);
+    public Client client() {
+        return client(clock);
     }
 
-    @Override
-    @SuppressWarnings("unchecked")
-    public <R extends ApiMessage> R ask(int nodeId, ApiMessage request) {
-        return (R) answer(nodeId, request);
-    }
-
-    @Override
-    public <R extends ApiMessage> R askCoordinator(String group, ApiMessage request) {
-        throw new AssertionError("Kafka would create __consumer_offsets");
-    }
-
-    @Override
-    public Map<Integer, ApiMessage> askAll(Map<Integer, ? extends ApiMessage> requests) {
-        Map<Integer, ApiMessage> responses = new TreeMap<>();
-        requests.forEach((broker, request) ->
-                Optional.ofNullable(answer(broker, request)).ifPresent(response -> responses.put(broker, response)));
-        return responses;
-    }
-
-    @Override
-    public boolean supports(ApiKey api, int version) {
-        return true;
-    }
-
-    @Override
-    public Pace pace() {
-        return pace;
+    public ClientClock clock() {
+        return clock;
     }
 }

@@ -102,8 +102,8 @@ class TranslationTest {
 
     private static String differences(
             List<DescribeConfigsResourceResult> theirs, List<DescribeConfigsResourceResult> ours) {
-        return ConfigSync.differences(theirs, ours, DEFAULTS).stream()
-                .map(change -> change.name() + "=" + change.value())
+        return ConfigSync.differences(theirs, ours, DEFAULTS).entrySet().stream()
+                .map(change -> change.getKey() + "=" + change.getValue())
                 .collect(Collectors.joining(" "));
     }
 

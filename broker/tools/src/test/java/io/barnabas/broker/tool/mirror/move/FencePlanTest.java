@@ -1,16 +1,16 @@
 package io.barnabas.broker.tool.mirror.move;
 
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 
+import io.barnabas.broker.client.HurriedClock;
+import io.barnabas.broker.client.InMemoryChannel;
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.client.access.PatternType;
 import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.broker.tool.mirror.FenceNotes;
-import io.barnabas.broker.tool.mirror.Remote;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -34,19 +34,14 @@ class FencePlanTest {
     private int clusterRights = -1;
 
     private List<Acl> plan(Optional<Boolean> operatorsWord) {
-        var source = (Remote) Proxy.newProxyInstance(
-                Remote.class.getClassLoader(),
-                new Class<?>[] {Remote.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
-                    case "supports" -> true;
-                    case "metadata" -> new MetadataResponse().brokers(List.of(new MetadataResponseBroker().nodeId(1)));
-                    default -> answer((ApiMessage) arguments[arguments.length - 1]);
-                });
+        InMemoryChannel channel = (broker, request) -> answer(request);
+        var source = channel.client(new HurriedClock());
         return FenceNotes.acls(new FencePlan(source, operatorsWord).notes(List.of("orders")), "orders");
     }
 
     private ApiMessage answer(ApiMessage request) {
         return switch (ApiKey.of(request.apiKey()).orElseThrow()) {
+            case METADATA -> new MetadataResponse().brokers(List.of(new MetadataResponseBroker().nodeId(1)));
             case DESCRIBE_ACLS -> acls;
             case DESCRIBE_CLUSTER -> new DescribeClusterResponse().clusterAuthorizedOperations(clusterRights);
             case DESCRIBE_CONFIGS -> new DescribeConfigsResponse().results(List.of(configs));

@@ -1,18 +1,27 @@
-package io.barnabas.broker.tool.mirror;
+package io.barnabas.broker.client;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 
 /** The time of this machine. */
-public final class SystemPace implements Pace {
+public final class SystemClientClock implements ClientClock {
     private static final long LOOK_MS = 50;
 
     private final long beganMs = System.currentTimeMillis();
     private final long beganNanos = System.nanoTime();
     private final BooleanSupplier interrupted;
+    private final IntConsumer idle;
 
-    public SystemPace(BooleanSupplier interrupted) {
+    public SystemClientClock(BooleanSupplier interrupted) {
+        this(interrupted, ms -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms)));
+    }
+
+    /** @param idle spends up to so many milliseconds */
+    SystemClientClock(BooleanSupplier interrupted, IntConsumer idle) {
         this.interrupted = interrupted;
+        this.idle = idle;
     }
 
     @Override
@@ -24,12 +33,8 @@ public final class SystemPace implements Pace {
     @Override
     public void pause(long ms) {
         long end = nowMs() + ms;
-        try {
-            for (long left = ms; left > 0 && !isInterrupted(); left = end - nowMs()) {
-                Thread.sleep(Math.min(left, LOOK_MS));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        for (long left = ms; left > 0 && !isInterrupted(); left = end - nowMs()) {
+            idle.accept((int) Math.min(left, LOOK_MS));
         }
     }
 

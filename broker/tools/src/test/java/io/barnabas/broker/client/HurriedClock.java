@@ -1,7 +1,7 @@
-package io.barnabas.broker.tool.mirror;
+package io.barnabas.broker.client;
 
 /** A clock that only pauses move, and on which each passes at once. */
-public final class HurriedPace implements Pace {
+public final class HurriedClock implements ClientClock {
     private long nowMs = 1_000_000_000;
 
     @Override

@@ -1,7 +1,7 @@
-package io.barnabas.broker.tool.mirror;
+package io.barnabas.broker.client;
 
-/** The time of a command. */
-public interface Pace {
+/** The time by which a client and its command wait. A simulation brings its own. */
+public interface ClientClock {
     /** Milliseconds since 1970. They never run backwards. */
     long nowMs();
 

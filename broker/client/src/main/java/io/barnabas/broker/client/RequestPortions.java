@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool.mirror.copy;
+package io.barnabas.broker.client;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /** Splits what is too much for one request. */
-final class Portions {
-    private Portions() {}
+public final class RequestPortions {
+    private RequestPortions() {}
 
-    static <T> List<List<T>> of(Collection<T> items, int most) {
+    public static <T> List<List<T>> of(Collection<T> items, int most) {
         return of(items, most, item -> 1);
     }
 
     /** An item that weighs more than the limit gets a portion of its own. */
-    static <T> List<List<T>> of(Collection<T> items, int most, ToIntFunction<T> weight) {
+    public static <T> List<List<T>> of(Collection<T> items, int most, ToIntFunction<T> weight) {
         List<List<T>> portions = new ArrayList<>();
         long sum = 0;
         for (var item : items) {

@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool.mirror;
+package io.barnabas.broker.client;
 
 /**
  * What a group has committed for a partition.
@@ -6,8 +6,8 @@ package io.barnabas.broker.tool.mirror;
  * @param epoch the leader epoch of the last record that it has read, or -1
  * @param metadata never null
  */
-public record Committed(long offset, int epoch, String metadata) {
-    public Committed {
+public record CommittedPosition(long offset, int epoch, String metadata) {
+    public CommittedPosition {
         metadata = metadata == null ? "" : metadata;
     }
 }

@@ -1,0 +1,158 @@
+package io.barnabas.broker.client;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.AddRaftVoterRequest;
+import io.barnabas.protocol.message.AddRaftVoterResponse;
+import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.DescribeAclsRequest;
+import io.barnabas.protocol.message.DescribeAclsResponse;
+import io.barnabas.protocol.message.DescribeClusterRequest;
+import io.barnabas.protocol.message.DescribeClusterResponse;
+import io.barnabas.protocol.message.DescribeLogDirsRequest;
+import io.barnabas.protocol.message.DescribeLogDirsResponse;
+import io.barnabas.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
+import io.barnabas.protocol.message.DescribeQuorumRequest;
+import io.barnabas.protocol.message.DescribeQuorumResponse;
+import io.barnabas.protocol.message.ListTransactionsRequest;
+import io.barnabas.protocol.message.ListTransactionsResponse;
+import io.barnabas.protocol.message.RemoveRaftVoterRequest;
+import io.barnabas.protocol.message.RemoveRaftVoterResponse;
+import io.barnabas.protocol.message.UnregisterBrokerRequest;
+import io.barnabas.protocol.message.UnregisterBrokerResponse;
+import io.barnabas.protocol.message.UnregisterControllerRequest;
+import io.barnabas.protocol.message.UnregisterControllerResponse;
+
+/**
+ * Describes the nodes of a cluster, and changes who belongs to it. A call for several brokers asks them at the same
+ * time, leaves out those that do not answer, and lets the caller check the error of each.
+ */
+public record ClusterAdmin(Client client) {
+    /** The authorized operations in a response of a broker that does not tell them. */
+    public static final int NOT_TOLD = Integer.MIN_VALUE;
+
+    /** The first version of DescribeCluster that tells of brokers that do not run. */
+    private static final int TELLS_FENCED_BROKERS = 2;
+
+    /** Returns the answers if each of the brokers has given one, for a sum that would be wrong otherwise. */
+    public static <R> Map<Integer, R> requireAll(Collection<Integer> brokers, Map<Integer, R> answers) {
+        for (int id : brokers) {
+            if (!answers.containsKey(id)) {
+                throw new ApiException(ErrorCode.NETWORK_EXCEPTION, "Broker " + id + " does not answer.");
+            }
+        }
+        return answers;
+    }
+
+    /** The brokers that are registered, also fenced ones. */
+    public DescribeClusterResponse registered() {
+        return describe(new DescribeClusterRequest().includeFencedBrokers(true));
+    }
+
+    /** Like {@link #registered}, but only the running ones if the cluster is too old to tell more. */
+    public DescribeClusterResponse registeredOrRunning() {
+        return client.supports(ApiKey.DESCRIBE_CLUSTER, TELLS_FENCED_BROKERS)
+                ? registered()
+                : describe(new DescribeClusterRequest());
+    }
+
+    /** A bit for each operation that the user may perform on the cluster, or {@link #NOT_TOLD}. */
+    public int authorizedOperations() {
+        var request = new DescribeClusterRequest().includeClusterAuthorizedOperations(true);
+        return client.supports(ApiKey.DESCRIBE_CLUSTER, 0) ? describe(request).clusterAuthorizedOperations() : NOT_TOLD;
+    }
+
+    private DescribeClusterResponse describe(DescribeClusterRequest request) {
+        DescribeClusterResponse cluster = client.ask(request);
+        Client.check(cluster.errorCode(), cluster.errorMessage());
+        return cluster;
+    }
+
+    /** Whether all brokers that the cluster lists answer. It still lists a dead one for some seconds. */
+    public boolean answersEverywhere() {
+        return answersAt(client.brokerIds());
+    }
+
+    public boolean answersAt(Collection<Integer> brokers) {
+        return client.askEach(brokers, id -> Client.metadataRequest(List.of(), false))
+                        .size()
+                == brokers.size();
+    }
+
+    public SortedMap<Integer, ApiVersionsResponse> versions(Collection<Integer> brokers) {
+        return client.askEach(brokers, id -> Connection.greeting());
+    }
+
+    public SortedMap<Integer, DescribeLogDirsResponse> logDirs(Collection<Integer> brokers) {
+        return client.askEach(brokers, id -> new DescribeLogDirsRequest().topics(null));
+    }
+
+    /** The log directories of the one broker that the client knows. */
+    public List<DescribeLogDirsResult> logDirs() {
+        return client.<DescribeLogDirsResponse>ask(new DescribeLogDirsRequest().topics(null))
+                .results();
+    }
+
+    public SortedMap<Integer, ListTransactionsResponse> transactions(Collection<Integer> brokers) {
+        return client.askEach(brokers, id -> new ListTransactionsRequest());
+    }
+
+    /** Each broker has its own copy of the ACLs, which may be behind. */
+    public SortedMap<Integer, DescribeAclsResponse> acls(Collection<Integer> brokers, DescribeAclsRequest listing) {
+        return client.askEach(brokers, id -> listing);
+    }
+
+    /** Describes the controllers. The caller checks the errors, or lets {@link #checkedState} do it. */
+    public DescribeQuorumResponse quorum() {
+        return client.ask(quorumRequest());
+    }
+
+    static DescribeQuorumRequest quorumRequest() {
+        var log = new DescribeQuorumRequest.TopicData()
+                .topicName("__cluster_metadata")
+                .partitions(List.of(new DescribeQuorumRequest.PartitionData()));
+        return new DescribeQuorumRequest().topics(List.of(log));
+    }
+
+    public static DescribeQuorumResponse.PartitionData checkedState(DescribeQuorumResponse quorum) {
+        Client.check(quorum.errorCode(), quorum.errorMessage());
+        var state = quorum.topics().get(0).partitions().get(0);
+        Client.check(state.errorCode(), state.errorMessage());
+        return state;
+    }
+
+    /** Gives a controller a vote. The listeners are its addresses by name. */
+    public void addVoter(int id, Uuid directory, Map<String, HostPort> listeners) {
+        var request = new AddRaftVoterRequest().clusterId(null).voterId(id).voterDirectoryId(directory);
+        listeners.forEach((name, address) -> request.listeners()
+                .add(new AddRaftVoterRequest.Listener()
+                        .name(name)
+                        .host(address.host())
+                        .port(address.port())));
+        AddRaftVoterResponse response = client.ask(request.timeoutMs(Client.REQUEST_TIMEOUT_MS));
+        Client.check(response.errorCode(), response.errorMessage());
+    }
+
+    public void removeVoter(int id, Uuid directory) {
+        RemoveRaftVoterResponse response = client.ask(
+                new RemoveRaftVoterRequest().clusterId(null).voterId(id).voterDirectoryId(directory));
+        Client.check(response.errorCode(), response.errorMessage());
+    }
+
+    public void unregisterController(int id) {
+        UnregisterControllerResponse response = client.ask(new UnregisterControllerRequest().controllerId(id));
+        Client.check(response.errorCode(), response.errorMessage());
+    }
+
+    public void unregisterBroker(int id) {
+        UnregisterBrokerResponse response = client.ask(new UnregisterBrokerRequest().brokerId(id));
+        Client.check(response.errorCode(), response.errorMessage());
+    }
+}

@@ -1,0 +1,31 @@
+package io.barnabas.broker.client;
+
+import java.util.Map;
+
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/**
+ * How a {@link Client} reaches the nodes of a cluster: through sockets, or in a simulation. Each method makes one
+ * attempt, in the highest version that both sides know.
+ */
+public interface ClusterChannel {
+    /** Stands for whichever node answers. */
+    int ANY_NODE = -1;
+
+    /** @throws ApiException with NETWORK_EXCEPTION if the node is silent, or BROKER_NOT_AVAILABLE if all are */
+    ApiMessage send(int nodeId, ApiMessage request);
+
+    /** Sends to several nodes at the same time. One that does not answer is left out. */
+    Map<Integer, ApiMessage> sendAll(Map<Integer, ? extends ApiMessage> requests);
+
+    /** The APIs that a node supports. It fails like {@link #send}. */
+    ApiVersionsResponse versions(int nodeId);
+
+    /** Takes the address that the cluster has named for a node. */
+    void remember(int nodeId, String host, int port);
+
+    /** Whether it has an address for a node. */
+    boolean knows(int nodeId);
+}

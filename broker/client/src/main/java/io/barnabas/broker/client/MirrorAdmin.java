@@ -1,0 +1,28 @@
+package io.barnabas.broker.client;
+
+import java.util.Collection;
+import java.util.SortedMap;
+
+import io.barnabas.protocol.message.AlterMirrorResponse;
+import io.barnabas.protocol.message.DescribeMirrorRequest;
+import io.barnabas.protocol.message.DescribeMirrorResponse;
+
+/** Describes and changes the mirror of a cluster. Kafka, and releases without mirrors, hang up on these calls. */
+public record MirrorAdmin(Client client) {
+    /** What any broker knows. The caller checks the error. */
+    public DescribeMirrorResponse describe() {
+        return client.ask(new DescribeMirrorRequest());
+    }
+
+    /** What each of the brokers that answer knows. The caller checks the errors. */
+    public SortedMap<Integer, DescribeMirrorResponse> describe(Collection<Integer> brokers, boolean withNotes) {
+        return client.askEach(brokers, id -> new DescribeMirrorRequest().includeNotes(withNotes));
+    }
+
+    /** The controller refuses the change if it has the mirror of another source. */
+    public AlterMirrorResponse alter(String sourceClusterId, MirrorAlteration change) {
+        AlterMirrorResponse response = client.ask(change.request().sourceClusterId(sourceClusterId));
+        Client.check(response.errorCode(), response.errorMessage());
+        return response;
+    }
+}

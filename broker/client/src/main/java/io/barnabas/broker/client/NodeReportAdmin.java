@@ -1,0 +1,58 @@
+package io.barnabas.broker.client;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.NodeReportRequest;
+import io.barnabas.protocol.message.NodeReportResponse;
+import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
+
+/**
+ * Asks for what only nodes of Barnabas report. A call for several brokers leaves out those that do not answer, or that
+ * refuse the user.
+ */
+public record NodeReportAdmin(Client client) {
+    /** The release and the counters of each broker. */
+    public SortedMap<Integer, NodeReportResponse> traffic(Collection<Integer> brokers) {
+        return askEach(brokers, new NodeReportRequest());
+    }
+
+    /** The latest rebalances on each broker, of one group or of all for null. */
+    public List<GroupRebalance> rebalances(Collection<Integer> brokers, String group, int most) {
+        return askEach(brokers, new NodeReportRequest().groupId(group).maxRebalances(most)).values().stream()
+                .flatMap(report -> report.rebalances().stream())
+                .toList();
+    }
+
+    /** The same for one broker, which must answer. It keeps only a limited number. */
+    public List<GroupRebalance> rebalances(int broker, String group) {
+        NodeReportResponse report =
+                client.ask(broker, new NodeReportRequest().groupId(group).maxRebalances(Integer.MAX_VALUE));
+        Client.check(report.errorCode(), null);
+        return report.rebalances();
+    }
+
+    /** What the active controller says about the automatic balance. */
+    public NodeReportResponse balance() {
+        return client.ask(new NodeReportRequest().onlyBalance(true));
+    }
+
+    /** What the one node that the client knows says about the voters. */
+    public NodeReportResponse voters() {
+        return client.ask(new NodeReportRequest().onlyVoters(true));
+    }
+
+    public int strayLogCount() {
+        return askEach(client.brokerIds(), new NodeReportRequest().onlyStrayLogs(true)).values().stream()
+                .mapToInt(NodeReportResponse::strayLogs)
+                .sum();
+    }
+
+    SortedMap<Integer, NodeReportResponse> askEach(Collection<Integer> brokers, NodeReportRequest request) {
+        SortedMap<Integer, NodeReportResponse> reports = client.askEach(brokers, id -> request);
+        reports.values().removeIf(report -> report.errorCode() != ErrorCode.NONE.code());
+        return reports;
+    }
+}

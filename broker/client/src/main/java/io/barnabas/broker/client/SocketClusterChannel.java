@@ -1,0 +1,109 @@
+package io.barnabas.broker.client;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+
+import io.barnabas.broker.client.Nodes.Lane;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.wire.ApiMessage;
+
+/**
+ * Reaches a cluster through sockets, and waits for each response.
+ *
+ * @param names what to call a node in a sentence
+ */
+record SocketClusterChannel(Network network, Nodes nodes, Patience patience, IntFunction<String> names)
+        implements ClusterChannel {
+    @Override
+    public void remember(int nodeId, String host, int port) {
+        nodes.remember(nodeId, host, port);
+    }
+
+    @Override
+    public boolean knows(int nodeId) {
+        return nodes.knows(nodeId);
+    }
+
+    @Override
+    public ApiVersionsResponse versions(int nodeId) {
+        return node(nodeId).supported();
+    }
+
+    @Override
+    public Map<Integer, ApiMessage> sendAll(Map<Integer, ? extends ApiMessage> requests) {
+        Map<Integer, Connection> connections = new LinkedHashMap<>();
+        Map<Integer, Exchange<ApiMessage>> exchanges = new HashMap<>();
+        requests.forEach((node, request) -> {
+            if (nodes.knows(node)) {
+                connections.put(node, nodes.to(node, Lane.OTHER));
+                exchanges.put(
+                        node,
+                        connections.get(node).send(request, patience.limits().responseMs()));
+            }
+        });
+        Map<Integer, ApiMessage> responses = new LinkedHashMap<>();
+        connections.forEach((node, connection) -> {
+            var exchange = exchanges.get(node);
+            await(connection, exchange::isDone);
+            if (exchange.failure() == null || exchange.failure().error() != ErrorCode.NETWORK_EXCEPTION) {
+                responses.put(node, exchange.response());
+            }
+        });
+        return responses;
+    }
+
+    private Connection node(int nodeId) {
+        if (nodeId == ANY_NODE) {
+            return nodes.any(patience.waiting(network));
+        }
+        var connection = nodes.to(nodeId, Lane.OTHER);
+        await(connection, connection::isReady);
+        connection.throwRefusal();
+        if (!connection.isReady()) {
+            throw new ApiException(
+                    ErrorCode.NETWORK_EXCEPTION,
+                    names.apply(nodeId) + " does not answer at " + connection.address() + ", its advertised address: "
+                            + connection.failure() + ".");
+        }
+        return connection;
+    }
+
+    @Override
+    public ApiMessage send(int nodeId, ApiMessage request) {
+        var connection = node(nodeId);
+        var exchange = connection.send(request, patience.limits().responseMs());
+        try (var probe = new ControllerProbe(network, connection.address(), request)) {
+            await(connection, () -> {
+                if (!exchange.isDone() && probe.findsNoController()) {
+                    missController(connection);
+                }
+                return exchange.isDone();
+            });
+        }
+        return exchange.response();
+    }
+
+    private void missController(Connection connection) {
+        if (patience.limits().connectMs() == 0) {
+            connection.close();
+            throw new ApiException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    ControllerProbe.ABSENT + " The request may still take effect if one becomes active soon.");
+        }
+        patience.tell(ControllerProbe.ABSENT + " Waiting for one ...");
+    }
+
+    private void await(Connection connection, BooleanSupplier isDone) {
+        var waiting = patience.waiting(network);
+        while (connection.isOpen() && !isDone.getAsBoolean()) {
+            if (!waiting.test(connection)) {
+                connection.giveUp();
+            }
+        }
+    }
+}
