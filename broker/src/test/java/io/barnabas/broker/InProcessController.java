@@ -21,6 +21,7 @@ import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.controller.ControllerConfig;
 import io.barnabas.metadata.controller.TopicDefaults;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.LevelRange;
 import io.barnabas.metadata.quorum.Quorum;
 import io.barnabas.storage.runtime.Clock;
@@ -40,6 +41,7 @@ public final class InProcessController {
                 "group.version", (short) release.featureLevel("group.version"),
                 "share.version", (short) release.featureLevel("share.version"),
                 "eligible.leader.replicas.version", (short) release.featureLevel("eligible.leader.replicas.version")));
+        levels.put(BarnabasVersion.FEATURE, BarnabasVersion.LATEST);
         return new ControllerConfig(
                 config.nodeId(),
                 clusterId,

@@ -3,7 +3,6 @@ package io.barnabas.broker.mirror;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -71,7 +70,7 @@ abstract class ScriptedMirror {
     static MirroredTopic topicWith(Uuid sourceId) {
         var state = MirrorTopicState.COPYING;
         return new MirroredTopic(
-                "t", ID.topicId(), sourceId, state, "", MirrorFence.NONE, false, FIRST_EPOCH, 0, Map.of());
+                "t", ID.topicId(), sourceId, state, "", MirrorFence.NONE, false, FIRST_EPOCH, 0, List.of(), List.of());
     }
 
     void start() {

@@ -312,7 +312,8 @@ class TransactionCoordinatorTest {
                 MetadataImage.EMPTY.apply(new TopicRecord().name(DATA.topic()).topicId(id));
         var records = new MirrorRecords(image.mirror());
         records.source("source:9092", "source", false, ".*", 0, 0);
-        records.put(new MirroredTopic(DATA.topic(), id, id, state, "", MirrorFence.NONE, false, 100, 0, Map.of()));
+        records.put(new MirroredTopic(
+                DATA.topic(), id, id, state, "", MirrorFence.NONE, false, 100, 0, List.of(), List.of()));
         for (var record : records.records()) {
             image = image.apply(record);
         }

@@ -68,8 +68,12 @@ final class ReassignmentScenarios {
     private static void register(Session session) {
         DescribeClusterResponseData cluster =
                 session.quietly(new DescribeClusterRequestData().setEndpointType((byte) 2), 1);
+        // Under this name the answer has barnabas.version too, without which no broker can register.
         ApiVersionsResponseData versions = session.quietly(
-                new ApiVersionsRequestData().setClientSoftwareName("n").setClientSoftwareVersion("1"), 4);
+                new ApiVersionsRequestData()
+                        .setClientSoftwareName("barnabas-test")
+                        .setClientSoftwareVersion("1"),
+                4);
         var request = new BrokerRegistrationRequestData()
                 .setBrokerId(ABSENT)
                 .setClusterId(cluster.clusterId())

@@ -33,7 +33,7 @@ import static io.barnabas.compat.programs.Program.TOPICS;
 @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RollingUpgradeIT {
     private static final int OLD_BROKER = 9;
-    /** What release 4.3 supports. */
+    /** What release 4.3 supports, and our own feature, which Apache Kafka ignores. */
     private static final Map<String, Integer> OLD_LEVELS = Map.of(
             "metadata.version", 30,
             "kraft.version", 1,
@@ -41,7 +41,8 @@ class RollingUpgradeIT {
             "group.version", 1,
             "eligible.leader.replicas.version", 1,
             "share.version", 1,
-            "streams.version", 1);
+            "streams.version", 1,
+            "barnabas.version", 1);
 
     @TempDir
     private Path folder;

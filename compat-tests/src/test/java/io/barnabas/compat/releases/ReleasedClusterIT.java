@@ -168,8 +168,10 @@ class ReleasedClusterIT {
             traffic = new Traffic(admin, servers, 3);
             traffic.awaitProgress("before the upgrade");
             upgrade.run();
-            assertEquals(List.of(), traffic.finish());
             var today = states.commands(Build.in(Build.SOURCES));
+            today.succeed("cluster upgrade --yes");
+            traffic.awaitProgress("after the feature levels were raised");
+            assertEquals(List.of(), traffic.finish());
             states.assertIntact(today);
             states.finish(today);
             survivesARestartOfAll(servers);

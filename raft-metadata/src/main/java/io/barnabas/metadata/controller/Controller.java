@@ -56,6 +56,7 @@ import io.barnabas.protocol.message.UnregisterControllerRequest;
 import io.barnabas.protocol.message.UnregisterControllerResponse;
 import io.barnabas.protocol.message.UpdateFeaturesRequest;
 import io.barnabas.protocol.message.UpdateFeaturesResponse;
+import io.barnabas.protocol.metadata.FeatureLevelRecord;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.slf4j.Logger;
@@ -595,11 +596,17 @@ public final class Controller implements AutoCloseable {
 
     /** The first batch of a term that is committed begins its era. A term without changes needs none. */
     private List<ApiMessage> inOwnEra(List<ApiMessage> records) {
-        var history = committed.image().history();
-        if (history.position().era().equals(era.toString())) {
+        var image = committed.image();
+        if (image.history().position().era().equals(era.toString())) {
             return records;
         }
-        var all = new ArrayList<ApiMessage>(history.begin(era));
+        // The first batch of a cluster sets the level that says how to write the era.
+        for (var record : records) {
+            if (record instanceof FeatureLevelRecord) {
+                image = image.apply(record);
+            }
+        }
+        var all = new ArrayList<>(image.history().begin(era));
         all.addAll(records);
         return all;
     }

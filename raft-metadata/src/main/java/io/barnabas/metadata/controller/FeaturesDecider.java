@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.FeaturesImage;
 import io.barnabas.metadata.image.LevelRange;
@@ -75,8 +76,11 @@ final class FeaturesDecider {
 
     Decision<UpdateFeaturesResponse> update(MetadataImage image, UpdateFeaturesRequest request) {
         var records = new ArrayList<ApiMessage>();
+        var raised = image;
         for (var update : request.featureUpdates()) {
-            String refusal = refusal(image, request, update);
+            // A request that names our feature twice must not raise it and lower it again.
+            var seen = update.feature().equals(BarnabasVersion.FEATURE) ? raised : image;
+            String refusal = refusal(seen, request, update);
             if (refusal != null) {
                 return Decision.refused(
                         new UpdateFeaturesResponse()
@@ -88,7 +92,13 @@ final class FeaturesDecider {
             if (update.feature().equals(FeaturesImage.ELIGIBLE_LEADER_REPLICAS) && update.maxVersionLevel() > 0) {
                 addMinInsyncReplicas(image, records);
             }
-            records.add(new FeatureLevelRecord().name(update.feature()).featureLevel(update.maxVersionLevel()));
+            var level = new FeatureLevelRecord().name(update.feature()).featureLevel(update.maxVersionLevel());
+            records.add(level);
+            if (update.feature().equals(BarnabasVersion.FEATURE) && update.maxVersionLevel() > 0) {
+                raised = image.apply(level);
+                // Releases up to 0.3.0 ignore the level, and could lead the quorum. Any typed record stops them.
+                records.add(image.mirror().countersRecord());
+            }
         }
         var response = new UpdateFeaturesResponse().errorMessage(null);
         for (var update : request.featureUpdates()) {
@@ -129,7 +139,7 @@ final class FeaturesDecider {
         if (!supported.containsKey(name)) {
             return invalid(name, level, "Feature " + name + " not found.");
         }
-        if (name.equals(FeaturesImage.KRAFT_VERSION) && level < current) {
+        if ((name.equals(FeaturesImage.KRAFT_VERSION) || name.equals(BarnabasVersion.FEATURE)) && level < current) {
             return invalid(name, level, "Can't downgrade the version of this feature.");
         }
         if (name.equals(FeaturesImage.METADATA_VERSION)
@@ -174,8 +184,11 @@ final class FeaturesDecider {
                         "Broker " + broker.id(), broker.features().getOrDefault(name, LevelRange.NONE), level);
             }
         }
+        // Unlike Kafka's, our controllers register at every metadata.version.
         if (reason == null
-                && image.features().level(FeaturesImage.METADATA_VERSION) >= METADATA_VERSION_WITH_CONTROLLERS) {
+                && (name.equals(BarnabasVersion.FEATURE)
+                        || image.features().level(FeaturesImage.METADATA_VERSION)
+                                >= METADATA_VERSION_WITH_CONTROLLERS)) {
             reason = unsupportedByControllers(image, name, level);
         }
         return reason;

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -213,7 +212,8 @@ final class MirrorCopies {
                     false,
                     firstEpoch,
                     change.nowMs(),
-                    Map.of());
+                    List.of(),
+                    List.of());
             return topic.withFromOffsets(MirrorPartitions.offsets(asked, asked.partitionCount()));
         }
 

@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import java.util.HashSet;
 
+import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirrorImage;
 import io.barnabas.protocol.ApiException;
@@ -51,7 +52,7 @@ final class MirrorsDecider {
             }
             var records = change.records();
             var after =
-                    image.applyAll(records.stream().filter(MirrorImage::isOwn).toList());
+                    image.applyAll(records.stream().filter(BarnabasImage::isOwn).toList());
             return Decision.of(records, response(after.mirror()).errorCode(error.code()));
         } catch (ApiException refusal) {
             return Decision.nothing(

@@ -5,33 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-import io.barnabas.protocol.metadata.AbortTransactionRecord;
-import io.barnabas.protocol.metadata.AccessControlEntryRecord;
-import io.barnabas.protocol.metadata.BeginTransactionRecord;
-import io.barnabas.protocol.metadata.BrokerRegistrationChangeRecord;
-import io.barnabas.protocol.metadata.ClearElrRecord;
-import io.barnabas.protocol.metadata.ClientQuotaRecord;
-import io.barnabas.protocol.metadata.ConfigRecord;
-import io.barnabas.protocol.metadata.DelegationTokenRecord;
-import io.barnabas.protocol.metadata.EndTransactionRecord;
-import io.barnabas.protocol.metadata.FeatureLevelRecord;
-import io.barnabas.protocol.metadata.FenceBrokerRecord;
-import io.barnabas.protocol.metadata.NoOpRecord;
-import io.barnabas.protocol.metadata.PartitionChangeRecord;
-import io.barnabas.protocol.metadata.PartitionRecord;
-import io.barnabas.protocol.metadata.ProducerIdsRecord;
-import io.barnabas.protocol.metadata.RegisterBrokerRecord;
-import io.barnabas.protocol.metadata.RegisterControllerRecord;
-import io.barnabas.protocol.metadata.RemoveAccessControlEntryRecord;
-import io.barnabas.protocol.metadata.RemoveDelegationTokenRecord;
-import io.barnabas.protocol.metadata.RemoveTopicRecord;
-import io.barnabas.protocol.metadata.RemoveUserScramCredentialRecord;
-import io.barnabas.protocol.metadata.TopicRecord;
-import io.barnabas.protocol.metadata.UnfenceBrokerRecord;
-import io.barnabas.protocol.metadata.UnregisterBrokerRecord;
-import io.barnabas.protocol.metadata.UnregisterControllerRecord;
-import io.barnabas.protocol.metadata.UserScramCredentialRecord;
-import io.barnabas.protocol.metadata.ZkMigrationStateRecord;
+import io.barnabas.protocol.metadata.MetadataRecordTypes;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.barnabas.protocol.wire.WireReader;
@@ -135,76 +109,12 @@ public final class RecordBatchCodec {
         throw new MalformedMessageException("A number in a metadata batch is too large");
     }
 
-    private static ApiMessage read(int apiKey, int wideVersion, WireReader reader) {
-        if (wideVersion > highestVersion(apiKey)) {
-            throw new MalformedMessageException("A metadata record of kind " + apiKey + " has version " + wideVersion
-                    + ", which this version does not know");
+    private static ApiMessage read(int apiKey, int version, WireReader reader) {
+        if (version < 0 || version > MetadataRecordTypes.highestVersion(apiKey)) {
+            throw new MalformedMessageException("A metadata record of kind " + apiKey + " has version " + version
+                    + ", which this version does not know. Start the release that wrote it, or a later one");
         }
-        short version = (short) wideVersion;
-        return switch (apiKey) {
-            case RegisterBrokerRecord.API_KEY -> RegisterBrokerRecord.read(reader, version);
-            case UnregisterBrokerRecord.API_KEY -> UnregisterBrokerRecord.read(reader, version);
-            case TopicRecord.API_KEY -> TopicRecord.read(reader, version);
-            case PartitionRecord.API_KEY -> PartitionRecord.read(reader, version);
-            case ConfigRecord.API_KEY -> ConfigRecord.read(reader, version);
-            case PartitionChangeRecord.API_KEY -> PartitionChangeRecord.read(reader, version);
-            case FenceBrokerRecord.API_KEY -> FenceBrokerRecord.read(reader, version);
-            case UnfenceBrokerRecord.API_KEY -> UnfenceBrokerRecord.read(reader, version);
-            case RemoveTopicRecord.API_KEY -> RemoveTopicRecord.read(reader, version);
-            case DelegationTokenRecord.API_KEY -> DelegationTokenRecord.read(reader, version);
-            case UserScramCredentialRecord.API_KEY -> UserScramCredentialRecord.read(reader, version);
-            case FeatureLevelRecord.API_KEY -> FeatureLevelRecord.read(reader, version);
-            case ClientQuotaRecord.API_KEY -> ClientQuotaRecord.read(reader, version);
-            case ProducerIdsRecord.API_KEY -> ProducerIdsRecord.read(reader, version);
-            case BrokerRegistrationChangeRecord.API_KEY -> BrokerRegistrationChangeRecord.read(reader, version);
-            case AccessControlEntryRecord.API_KEY -> AccessControlEntryRecord.read(reader, version);
-            case RemoveAccessControlEntryRecord.API_KEY -> RemoveAccessControlEntryRecord.read(reader, version);
-            case NoOpRecord.API_KEY -> NoOpRecord.read(reader, version);
-            case ZkMigrationStateRecord.API_KEY -> ZkMigrationStateRecord.read(reader, version);
-            case RemoveUserScramCredentialRecord.API_KEY -> RemoveUserScramCredentialRecord.read(reader, version);
-            case BeginTransactionRecord.API_KEY -> BeginTransactionRecord.read(reader, version);
-            case EndTransactionRecord.API_KEY -> EndTransactionRecord.read(reader, version);
-            case AbortTransactionRecord.API_KEY -> AbortTransactionRecord.read(reader, version);
-            case RemoveDelegationTokenRecord.API_KEY -> RemoveDelegationTokenRecord.read(reader, version);
-            case RegisterControllerRecord.API_KEY -> RegisterControllerRecord.read(reader, version);
-            case UnregisterControllerRecord.API_KEY -> UnregisterControllerRecord.read(reader, version);
-            case ClearElrRecord.API_KEY -> ClearElrRecord.read(reader, version);
-            default -> throw new MalformedMessageException("There is no metadata record of kind " + apiKey);
-        };
-    }
-
-    /** The newest known version of a record type; -1 if there is no such type. */
-    private static int highestVersion(int apiKey) {
-        return switch (apiKey) {
-            case RegisterBrokerRecord.API_KEY -> RegisterBrokerRecord.HIGHEST_VERSION;
-            case UnregisterBrokerRecord.API_KEY -> UnregisterBrokerRecord.HIGHEST_VERSION;
-            case TopicRecord.API_KEY -> TopicRecord.HIGHEST_VERSION;
-            case PartitionRecord.API_KEY -> PartitionRecord.HIGHEST_VERSION;
-            case ConfigRecord.API_KEY -> ConfigRecord.HIGHEST_VERSION;
-            case PartitionChangeRecord.API_KEY -> PartitionChangeRecord.HIGHEST_VERSION;
-            case FenceBrokerRecord.API_KEY -> FenceBrokerRecord.HIGHEST_VERSION;
-            case UnfenceBrokerRecord.API_KEY -> UnfenceBrokerRecord.HIGHEST_VERSION;
-            case RemoveTopicRecord.API_KEY -> RemoveTopicRecord.HIGHEST_VERSION;
-            case DelegationTokenRecord.API_KEY -> DelegationTokenRecord.HIGHEST_VERSION;
-            case UserScramCredentialRecord.API_KEY -> UserScramCredentialRecord.HIGHEST_VERSION;
-            case FeatureLevelRecord.API_KEY -> FeatureLevelRecord.HIGHEST_VERSION;
-            case ClientQuotaRecord.API_KEY -> ClientQuotaRecord.HIGHEST_VERSION;
-            case ProducerIdsRecord.API_KEY -> ProducerIdsRecord.HIGHEST_VERSION;
-            case BrokerRegistrationChangeRecord.API_KEY -> BrokerRegistrationChangeRecord.HIGHEST_VERSION;
-            case AccessControlEntryRecord.API_KEY -> AccessControlEntryRecord.HIGHEST_VERSION;
-            case RemoveAccessControlEntryRecord.API_KEY -> RemoveAccessControlEntryRecord.HIGHEST_VERSION;
-            case NoOpRecord.API_KEY -> NoOpRecord.HIGHEST_VERSION;
-            case ZkMigrationStateRecord.API_KEY -> ZkMigrationStateRecord.HIGHEST_VERSION;
-            case RemoveUserScramCredentialRecord.API_KEY -> RemoveUserScramCredentialRecord.HIGHEST_VERSION;
-            case BeginTransactionRecord.API_KEY -> BeginTransactionRecord.HIGHEST_VERSION;
-            case EndTransactionRecord.API_KEY -> EndTransactionRecord.HIGHEST_VERSION;
-            case AbortTransactionRecord.API_KEY -> AbortTransactionRecord.HIGHEST_VERSION;
-            case RemoveDelegationTokenRecord.API_KEY -> RemoveDelegationTokenRecord.HIGHEST_VERSION;
-            case RegisterControllerRecord.API_KEY -> RegisterControllerRecord.HIGHEST_VERSION;
-            case UnregisterControllerRecord.API_KEY -> UnregisterControllerRecord.HIGHEST_VERSION;
-            case ClearElrRecord.API_KEY -> ClearElrRecord.HIGHEST_VERSION;
-            default -> -1;
-        };
+        return MetadataRecordTypes.read(apiKey, reader, (short) version);
     }
 
     /** A byte array that grows. */

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.FeaturesImage;
@@ -196,6 +197,12 @@ final class RegistrationDecider {
     }
 
     private static Refusal unsupported(String feature, short level, LevelRange range) {
+        if (feature.equals(BarnabasVersion.FEATURE) && level > range.highest()) {
+            return new Refusal(
+                    ErrorCode.UNSUPPORTED_VERSION,
+                    "The broker runs an earlier release, which cannot read metadata of " + feature + " " + level
+                            + ". Start it with the release of the other nodes.");
+        }
         return new Refusal(
                 ErrorCode.UNSUPPORTED_VERSION,
                 "Unable to register because the broker does not support finalized version " + level + " of " + feature

@@ -66,7 +66,7 @@ final class TokensDecider {
         }
         var records = new ArrayList<ApiMessage>(List.of(token));
         if (!rules.fingerprint().equals(TokenFingerprint.of(image))) {
-            records.add(TokenFingerprint.toRecord(rules.fingerprint()));
+            records.addAll(TokenFingerprint.records(image, rules.fingerprint()));
         }
         response.tokenId(token.tokenId())
                 .hmac(rules.hmac(token.tokenId()))

@@ -1,7 +1,6 @@
 package io.barnabas.metadata.image;
 
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -101,10 +100,6 @@ public final class ConfigsImage {
 
     /** The configs of a resource, by name; empty if none are set. Unmodifiable. */
     public Map<String, String> of(ResourceType type, String name) {
-        return sorted(type, name);
-    }
-
-    NavigableMap<String, String> sorted(ResourceType type, String name) {
         return configs.getOrDefault(new Resource(type, name), TreePMap.empty());
     }
 

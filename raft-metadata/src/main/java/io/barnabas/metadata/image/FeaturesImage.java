@@ -71,6 +71,10 @@ public final class FeaturesImage {
     }
 
     FeaturesImage with(FeatureLevelRecord record) {
+        if (record.name().equals(BarnabasVersion.FEATURE) && record.featureLevel() > BarnabasVersion.LATEST) {
+            throw new MetadataException("The cluster has level " + record.featureLevel() + " of " + record.name()
+                    + ", but this release supports at most " + BarnabasVersion.LATEST + ". Upgrade this node.");
+        }
         return new FeaturesImage(
                 record.featureLevel() == 0
                         ? levels.minus(record.name())

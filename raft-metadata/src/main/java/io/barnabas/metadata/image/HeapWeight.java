@@ -4,6 +4,9 @@ import io.barnabas.protocol.metadata.AccessControlEntryRecord;
 import io.barnabas.protocol.metadata.ClientQuotaRecord;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.DelegationTokenRecord;
+import io.barnabas.protocol.metadata.MirrorNoteRecord;
+import io.barnabas.protocol.metadata.MirrorSourceRecord;
+import io.barnabas.protocol.metadata.MirrorTopicRecord;
 import io.barnabas.protocol.metadata.RegisterBrokerRecord;
 import io.barnabas.protocol.metadata.RegisterControllerRecord;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
@@ -15,9 +18,10 @@ import io.barnabas.protocol.wire.ApiMessage;
  */
 public final class HeapWeight {
     /** An object with its entries in the maps of the image and of the broker. */
-    private static final int ENTRY_BYTES = 128;
+    static final int ENTRY_BYTES = 128;
 
     private static final int STRING_BYTES = 48;
+    private static final long OFFSET_BYTES = 48;
 
     private HeapWeight() {}
 
@@ -42,6 +46,19 @@ public final class HeapWeight {
             return ofBroker(broker);
         } else if (record instanceof RegisterControllerRecord controller) {
             return ofController(controller);
+        }
+        return BarnabasImage.isOwn(record) ? ofOwn(record) : ENTRY_BYTES;
+    }
+
+    private static long ofOwn(ApiMessage record) {
+        if (record instanceof MirrorSourceRecord source) {
+            return ENTRY_BYTES + of(source.servers()) + of(source.clusterId()) + of(source.topicPattern());
+        } else if (record instanceof MirrorTopicRecord topic) {
+            int offsets = topic.fromOffsets().size() + topic.movedAtOffsets().size();
+            return 3 * ENTRY_BYTES + of(topic.name()) + of(topic.reason()) + OFFSET_BYTES * offsets;
+        } else if (record instanceof MirrorNoteRecord note) {
+            // Below level 1 and in DescribeMirror, a byte of a hash takes more than two characters.
+            return 2 * ENTRY_BYTES + 2 * of(note.subject()) + of(note.text()) + 4L * note.hashes().length;
         }
         return ENTRY_BYTES;
     }

@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 
-import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.metadata.ConfigRecord;
+import io.barnabas.protocol.metadata.HistoryEraRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
@@ -21,14 +20,9 @@ public final class History {
     /** Older eras are forgotten. A node that has missed so many elections counts as one with another history. */
     static final int MAX_ERAS = 10_000;
 
-    // Eras are configs of a resource that no request can name, because earlier releases keep such records in their
-    // snapshots, and stop at a new type of record.
-    private static final ResourceType TYPE = ResourceType.BROKER_LOGGER;
-    private static final String RESOURCE = "metadata-history";
-    private static final int INDEX_DIGITS = 19;
-
+    private final MetadataImage image;
     /** The id of each era, by the last index before it. */
-    private final NavigableMap<String, String> eras;
+    private final NavigableMap<Long, Uuid> eras;
 
     private final long index;
 
@@ -44,9 +38,10 @@ public final class History {
         }
     }
 
-    History(ConfigsImage configs, long index) {
-        this.eras = configs.sorted(TYPE, RESOURCE);
-        this.index = index;
+    History(MetadataImage image) {
+        this.image = image;
+        this.eras = image.own().eras();
+        this.index = image.index();
     }
 
     /** The position of the newest change. */
@@ -69,43 +64,23 @@ public final class History {
 
     /** The id of the oldest era. It is random, all nodes know it, and no client does. */
     public String oldestEra() {
-        return eras.isEmpty() ? FIRST_ERA : eras.firstEntry().getValue();
+        return eras.isEmpty() ? FIRST_ERA : eras.firstEntry().getValue().toString();
     }
 
     /** Null if the era is forgotten. */
     private String eraAt(long someIndex) {
-        var era = eras.lowerEntry(key(someIndex));
-        return era != null ? era.getValue() : eras.size() < MAX_ERAS ? FIRST_ERA : null;
+        var era = eras.lowerEntry(someIndex);
+        return era != null ? era.getValue().toString() : eras.size() < MAX_ERAS ? FIRST_ERA : null;
     }
 
     /** The records that begin a new era. They must be in the next batch of the log. */
-    public List<ConfigRecord> begin(Uuid era) {
-        var records = new ArrayList<ConfigRecord>();
-        records.add(record(key(index), era.toString()));
+    public List<ApiMessage> begin(Uuid era) {
+        var records = new ArrayList<>(LegacyConfigRecords.ifNeeded(
+                image, null, new HistoryEraRecord().afterIndex(index).era(era)));
         if (eras.size() >= MAX_ERAS) {
-            records.add(record(eras.firstKey(), null));
+            var oldest = new HistoryEraRecord().afterIndex(eras.firstKey()).removed(true);
+            records.addAll(LegacyConfigRecords.ifNeeded(image, null, oldest));
         }
         return records;
-    }
-
-    /** Whether a record belongs to the list of eras, which only Barnabas uses. */
-    public static boolean isOwn(ApiMessage record) {
-        return record instanceof ConfigRecord config
-                && config.resourceType() == TYPE.id()
-                && config.resourceName().equals(RESOURCE);
-    }
-
-    private static ConfigRecord record(String key, String era) {
-        return new ConfigRecord()
-                .resourceType(TYPE.id())
-                .resourceName(RESOURCE)
-                .name(key)
-                .value(era);
-    }
-
-    /** Leading zeros sort the keys as numbers. */
-    private static String key(long index) {
-        var digits = Long.toString(Math.max(0, index));
-        return "0".repeat(INDEX_DIGITS - digits.length()) + digits;
     }
 }

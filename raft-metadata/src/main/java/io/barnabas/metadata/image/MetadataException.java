@@ -1,5 +1,7 @@
 package io.barnabas.metadata.image;
 
+import io.barnabas.protocol.wire.ApiMessage;
+
 /**
  * Thrown for a metadata record that contradicts earlier records, or has a type that this version cannot keep. Applying
  * a committed record must never fail, so a node that sees this has to stop.
@@ -9,5 +11,11 @@ public final class MetadataException extends RuntimeException {
 
     public MetadataException(String message) {
         super(message);
+    }
+
+    static MetadataException unsupported(ApiMessage record) {
+        return new MetadataException(
+                "The metadata log holds a " + record.getClass().getSimpleName()
+                        + ", which this version does not support. Start the version that wrote it.");
     }
 }

@@ -27,7 +27,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  * The cluster's metadata after all records up to one index of the Raft log. Immutable; {@link #apply} costs O(log n).
  * Parts that a record does not touch remain the same objects, so {@code ==} is a cheap way to see whether they changed.
  *
- * <p>The records are Kafka's own metadata records. A record type that cannot be kept is refused with
+ * <p>The records are Kafka's, and those of {@link BarnabasImage}. A record type that cannot be kept is refused with
  * {@link MetadataException}, never skipped.
  */
 public final class MetadataImage {
@@ -39,7 +39,8 @@ public final class MetadataImage {
             FeaturesImage.EMPTY,
             ProducerIdsImage.EMPTY,
             ControllersImage.EMPTY,
-            SecurityImage.EMPTY);
+            SecurityImage.EMPTY,
+            BarnabasImage.EMPTY);
 
     private final long index;
     private final TopicsImage topics;
@@ -49,6 +50,7 @@ public final class MetadataImage {
     private final ProducerIdsImage producerIds;
     private final ControllersImage controllers;
     private final SecurityImage security;
+    private final BarnabasImage own;
 
     private MetadataImage(
             long index,
@@ -58,7 +60,8 @@ public final class MetadataImage {
             FeaturesImage features,
             ProducerIdsImage producerIds,
             ControllersImage controllers,
-            SecurityImage security) {
+            SecurityImage security,
+            BarnabasImage own) {
         this.index = index;
         this.topics = topics;
         this.cluster = cluster;
@@ -67,6 +70,7 @@ public final class MetadataImage {
         this.producerIds = producerIds;
         this.controllers = controllers;
         this.security = security;
+        this.own = own;
     }
 
     /** The index of the last record batch in this image; 0 before the first. Indexes have gaps. */
@@ -118,26 +122,31 @@ public final class MetadataImage {
         return security.tokens();
     }
 
-    /** The {@link HeapWeight} of the settings: configs, ACLs, users, quotas and delegation tokens. */
+    /** The {@link HeapWeight} of the settings: configs, ACLs, users, quotas, delegation tokens and our own records. */
     public long settingsBytes() {
         return configs.heapBytes()
                 + acls().heapBytes()
                 + scram().heapBytes()
                 + clientQuotas().heapBytes()
-                + tokens().heapBytes();
+                + tokens().heapBytes()
+                + own.heapBytes();
+    }
+
+    BarnabasImage own() {
+        return own;
     }
 
     public History history() {
-        return new History(configs, index);
+        return new History(this);
     }
 
     public MirrorImage mirror() {
-        return new MirrorImage(configs, topics);
+        return new MirrorImage(this);
     }
 
     /** Returns the same metadata with another index. */
     public MetadataImage at(long newIndex) {
-        return new MetadataImage(newIndex, topics, cluster, configs, features, producerIds, controllers, security);
+        return new MetadataImage(newIndex, topics, cluster, configs, features, producerIds, controllers, security, own);
     }
 
     /** Applies all records in order. */
@@ -165,14 +174,17 @@ public final class MetadataImage {
             return without(removal);
         } else if (record instanceof ClearElrRecord clear) {
             return with(topics.clearElr(clear.topicName()));
+        } else if (BarnabasImage.isOwn(record)) {
+            return new MetadataImage(
+                    index, topics, cluster, configs, features, producerIds, controllers, security, own.with(record));
         } else if (record instanceof ConfigRecord config) {
             return new MetadataImage(
-                    index, topics, cluster, configs.with(config), features, producerIds, controllers, security);
+                    index, topics, cluster, configs.with(config), features, producerIds, controllers, security, own);
         } else if (record instanceof ProducerIdsRecord ids) {
             return with(ids);
         } else if (record instanceof FeatureLevelRecord level) {
             return new MetadataImage(
-                    index, topics, cluster, configs, features.with(level), producerIds, controllers, security);
+                    index, topics, cluster, configs, features.with(level), producerIds, controllers, security, own);
         } else if (record instanceof NoOpRecord || record instanceof ZkMigrationStateRecord) {
             return this;
         }
@@ -201,11 +213,9 @@ public final class MetadataImage {
     private MetadataImage applyToSecurity(ApiMessage record) {
         var next = security.with(record);
         if (next == null) {
-            throw new MetadataException("The metadata log holds a "
-                    + record.getClass().getSimpleName()
-                    + ", which this version does not support. Start the version that wrote it.");
+            throw MetadataException.unsupported(record);
         }
-        return new MetadataImage(index, topics, cluster, configs, features, producerIds, controllers, next);
+        return new MetadataImage(index, topics, cluster, configs, features, producerIds, controllers, next, own);
     }
 
     private static BrokerRegistrationChangeRecord fencing(int broker, long epoch, byte change) {
@@ -216,22 +226,23 @@ public final class MetadataImage {
     }
 
     private MetadataImage with(TopicsImage next) {
-        return new MetadataImage(index, next, cluster, configs, features, producerIds, controllers, security);
+        return new MetadataImage(index, next, cluster, configs, features, producerIds, controllers, security, own);
     }
 
     private MetadataImage with(ClusterImage next) {
-        return new MetadataImage(index, topics, next, configs, features, producerIds, controllers, security);
+        return new MetadataImage(index, topics, next, configs, features, producerIds, controllers, security, own);
     }
 
     private MetadataImage with(ControllersImage next) {
-        return new MetadataImage(index, topics, cluster, configs, features, producerIds, next, security);
+        return new MetadataImage(index, topics, cluster, configs, features, producerIds, next, security, own);
     }
 
     private MetadataImage without(RemoveTopicRecord removal) {
         var topic = topics.byId(removal.topicId());
         var nextTopics = topics.remove(removal.topicId());
         var nextConfigs = configs.without(ResourceType.TOPIC, topic.name());
-        return new MetadataImage(index, nextTopics, cluster, nextConfigs, features, producerIds, controllers, security);
+        return new MetadataImage(
+                index, nextTopics, cluster, nextConfigs, features, producerIds, controllers, security, own);
     }
 
     private MetadataImage with(ProducerIdsRecord ids) {
@@ -240,7 +251,7 @@ public final class MetadataImage {
                     + producerIds.nextProducerId() + ", the current one: the metadata log is damaged.");
         }
         var next = new ProducerIdsImage(ids.nextProducerId());
-        return new MetadataImage(index, topics, cluster, configs, features, next, controllers, security);
+        return new MetadataImage(index, topics, cluster, configs, features, next, controllers, security, own);
     }
 
     /**
@@ -263,7 +274,8 @@ public final class MetadataImage {
                         configs.records(),
                         ids,
                         controllers.all().stream(),
-                        security.records())
+                        security.records(),
+                        own.records().flatMap(record -> LegacyConfigRecords.ifNeeded(this, null, record).stream()))
                 .flatMap(part -> part);
     }
 
@@ -278,7 +290,8 @@ public final class MetadataImage {
                 && features.equals(that.features)
                 && producerIds.equals(that.producerIds)
                 && controllers.equals(that.controllers)
-                && security.equals(that.security);
+                && security.equals(that.security)
+                && own.equals(that.own);
     }
 
     @Override

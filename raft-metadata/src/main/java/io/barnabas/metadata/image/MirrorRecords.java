@@ -8,117 +8,126 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.metadata.ConfigRecord;
+import io.barnabas.protocol.metadata.MirrorCountersRecord;
+import io.barnabas.protocol.metadata.MirrorImportedIdRecord;
+import io.barnabas.protocol.metadata.MirrorNoteRecord;
+import io.barnabas.protocol.metadata.MirrorSourceRecord;
+import io.barnabas.protocol.metadata.MirrorTopicRecord;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
+import io.barnabas.protocol.wire.ApiMessage;
 
 /** Collects the changes of one decision to a mirror, and makes the records that {@link MirrorImage} reads. */
 public final class MirrorRecords {
-    private final MirrorImage before;
-    /** By resource and key; null removes. */
-    private final Map<String, Map<String, String>> values = new LinkedHashMap<>();
+    private final MetadataImage image;
+    private final StoredMirror before;
+    private final MirrorCountersRecord counters;
+    private final Map<String, MirrorTopicRecord> topics = new LinkedHashMap<>();
+    private final Map<String, MirrorNoteRecord> notes = new LinkedHashMap<>();
+    private final List<MirrorImportedIdRecord> importedIds = new ArrayList<>();
+    /** Null while the decision has not touched it. */
+    private MirrorSourceRecord source;
 
-    public MirrorRecords(MirrorImage before) {
-        this.before = before;
+    public MirrorRecords(MirrorImage mirror) {
+        image = mirror.image();
+        before = image.own().mirror();
+        counters = before.copyOfCounters();
     }
 
     /** Starts a mirror, or changes how its source is read. */
     public void source(String servers, String clusterId, boolean secured, String pattern, long rateBytes, long nowMs) {
-        set(MirrorImage.SOURCE, MirrorImage.SERVERS, servers);
-        set(MirrorImage.SOURCE, MirrorImage.CLUSTER_ID, clusterId);
-        set(MirrorImage.SOURCE, MirrorImage.SECURED, Boolean.toString(secured));
-        set(MirrorImage.SOURCE, MirrorImage.TOPIC_PATTERN, pattern);
-        set(MirrorImage.SOURCE, MirrorImage.RATE_BYTES, Long.toString(rateBytes));
-        if (!before.exists()) {
-            set(MirrorImage.SOURCE, MirrorImage.STARTED_MS, Long.toString(nowMs));
+        nextSource()
+                .servers(servers)
+                .clusterId(clusterId)
+                .secured(secured)
+                .topicPattern(pattern)
+                .rateBytes(rateBytes);
+        if (before.source() == null) {
+            source.startedMs(nowMs);
             nextTurn();
         }
     }
 
     /** Whether this mirror has raised the producer ids. An earlier one does not count. */
     public boolean hasRaisedProducerIds() {
-        return before.stored(MirrorImage.SOURCE).containsKey(MirrorImage.HAD_PRODUCERS);
+        return before.source() != null && before.source().raisedProducerIds();
     }
 
     public void raisedProducerIds(long first, boolean hadProducers) {
-        set(MirrorImage.COUNTERS, MirrorImage.FIRST_PRODUCER_ID, Long.toString(first));
-        set(MirrorImage.SOURCE, MirrorImage.HAD_PRODUCERS, Boolean.toString(hadProducers));
+        counters.firstProducerId(first);
+        nextSource().raisedProducerIds(true).hadProducers(hadProducers);
     }
 
     public void synced(long nowMs) {
-        set(MirrorImage.SOURCE, MirrorImage.LAST_SYNC_MS, Long.toString(nowMs));
+        nextSource().lastSyncMs(nowMs);
     }
 
     /** A decision takes at most one turn, however often it calls this. */
     public void nextTurn() {
-        set(MirrorImage.COUNTERS, MirrorImage.TURN, Long.toString(before.turn() + 1));
+        counters.turn(before.counters().turn() + 1);
     }
 
     public void imported(Uuid topicId) {
-        set(MirrorImage.IMPORTED_IDS, topicId.toString(), "");
+        importedIds.add(new MirrorImportedIdRecord().topicId(topicId));
     }
 
     /** Sets a note, or removes it if the value is null. */
     public void note(String key, String value) {
-        set(MirrorImage.NOTES, key, value);
+        notes.put(key, MirrorNoteKind.parse(key, value));
     }
 
     public void put(MirroredTopic topic) {
-        remove(topic.name());
-        set(MirrorImage.TOPICS, topic.name(), topic.stored());
-        topic.storedOffsets().forEach((key, row) -> set(MirrorImage.OFFSETS + topic.name(), key, row));
+        topics.put(topic.name(), topic.toRecord());
     }
 
     public void remove(String topic) {
-        set(MirrorImage.TOPICS, topic, null);
-        clear(MirrorImage.OFFSETS + topic);
+        topics.put(topic, new MirrorTopicRecord().name(topic).removed(true));
     }
 
     /** The names of all topics with an entry, sorted. A deleted topic keeps its entry until the mirror ends. */
     public Set<String> storedTopics() {
-        return before.stored(MirrorImage.TOPICS).keySet();
+        return before.topics().keySet();
     }
 
     /** How many records it takes to remove the entry of a topic. */
     public int recordsOf(String topic) {
-        return 1 + before.stored(MirrorImage.OFFSETS + topic).size();
+        return LegacyConfigRecords.ifNeeded(image, null, before.topics().get(topic))
+                .size();
     }
 
     public void removeSource() {
-        clear(MirrorImage.SOURCE);
+        source = new MirrorSourceRecord().removed(true);
     }
 
     /** Counts a change that has no record here, such as new partitions of a mirrored topic. */
     public void touch() {
-        set(MirrorImage.COUNTERS, MirrorImage.REVISION, Long.toString(before.revision() + 1));
+        counters.revision(before.counters().revision() + 1);
     }
 
-    /** The records of what differs, with the next revision; empty if nothing does. */
-    public List<ConfigRecord> records() {
-        if (!differences().isEmpty()) {
-            touch();
+    /** The records of what differs, with the next revision; empty if nothing does. Change nothing after this call. */
+    public List<ApiMessage> records() {
+        var records = new ArrayList<ApiMessage>();
+        if (source != null) {
+            records.addAll(difference(before.source(), source, source.removed()));
         }
-        return differences();
-    }
-
-    private List<ConfigRecord> differences() {
-        var records = new ArrayList<ConfigRecord>();
-        values.forEach((resource, changed) -> changed.forEach((key, value) -> {
-            if (!Objects.equals(before.stored(resource).get(key), value)) {
-                records.add(new ConfigRecord()
-                        .resourceType(MirrorImage.TYPE.id())
-                        .resourceName(resource)
-                        .name(key)
-                        .value(value));
-            }
-        }));
+        topics.forEach(
+                (name, topic) -> records.addAll(difference(before.topics().get(name), topic, topic.removed())));
+        notes.forEach((key, note) -> records.addAll(difference(before.notes().get(key), note, note.removed())));
+        importedIds.forEach(id -> records.addAll(difference(before.importedIds().get(id.topicId()), id, false)));
+        if (!records.isEmpty() || !counters.equals(before.counters())) {
+            touch();
+            records.addAll(difference(before.counters(), counters, false));
+        }
         return records;
     }
 
-    private void clear(String resource) {
-        values.remove(resource);
-        before.stored(resource).keySet().forEach(key -> set(resource, key, null));
+    private List<ApiMessage> difference(ApiMessage old, ApiMessage next, boolean removes) {
+        return Objects.equals(old, removes ? null : next) ? List.of() : LegacyConfigRecords.ifNeeded(image, old, next);
     }
 
-    private void set(String resource, String key, String value) {
-        values.computeIfAbsent(resource, first -> new LinkedHashMap<>()).put(key, value);
+    private MirrorSourceRecord nextSource() {
+        if (source == null) {
+            source = before.copyOfSource();
+        }
+        return source;
     }
 }

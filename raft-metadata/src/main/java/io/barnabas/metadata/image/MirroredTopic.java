@@ -1,8 +1,10 @@
 package io.barnabas.metadata.image;
 
-import java.util.Map;
+import java.util.Arrays;
+import java.util.List;
 
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.MirrorTopicRecord;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
@@ -15,7 +17,8 @@ import io.barnabas.protocol.mirror.MirrorTopicState;
  * @param forced whether it has moved without a comparison with the source
  * @param firstEpoch the first leader epoch here. Copied batches have lower ones
  * @param changedMs when it got its state
- * @param storedOffsets what {@link #fromOffset} and {@link #movedAt} read
+ * @param fromOffsets what {@link #fromOffset} reads
+ * @param movedAtOffsets what {@link #movedAt} reads
  */
 public record MirroredTopic(
         String name,
@@ -27,16 +30,17 @@ public record MirroredTopic(
         boolean forced,
         int firstEpoch,
         long changedMs,
-        Map<String, String> storedOffsets) {
+        List<Long> fromOffsets,
+        List<Long> movedAtOffsets) {
 
     /** Where the operator let the copy of a partition begin; -1 if it begins where the source's log does. */
     public long fromOffset(int partition) {
-        return MirrorOffsets.FROM.read(storedOffsets, partition);
+        return at(fromOffsets, partition);
     }
 
     /** Where the copy of a partition ended when the topic moved or was detached; -1 if there is no such offset. */
     public long movedAt(int partition) {
-        return MirrorOffsets.MOVED_AT.read(storedOffsets, partition);
+        return at(movedAtOffsets, partition);
     }
 
     /** Whether all its records and group offsets still come from the source. */
@@ -50,53 +54,68 @@ public record MirroredTopic(
     }
 
     public MirroredTopic inState(MirrorTopicState next, String why, long nowMs) {
-        return new MirroredTopic(
-                name, topicId, sourceTopicId, next, why, fence, forced, firstEpoch, nowMs, storedOffsets);
+        return of(toRecord().state(next.code()).reason(why).changedMs(nowMs));
     }
 
     public MirroredTopic withFence(MirrorFence next) {
-        return new MirroredTopic(
-                name, topicId, sourceTopicId, state, reason, next, forced, firstEpoch, changedMs, storedOffsets);
+        return of(toRecord().fence(next.code()));
     }
 
     public MirroredTopic withForced(boolean next) {
-        return new MirroredTopic(
-                name, topicId, sourceTopicId, state, reason, fence, next, firstEpoch, changedMs, storedOffsets);
+        return of(toRecord().forced(next));
     }
 
     /** Takes an offset for each partition; -1 for none. */
     public MirroredTopic withFromOffsets(long[] offsets) {
-        return with(MirrorOffsets.FROM.written(storedOffsets, offsets));
+        return of(toRecord().fromOffsets(trimmed(Arrays.stream(offsets).boxed().toList())));
     }
 
     /** Takes an offset for each partition; -1 for none. */
     public MirroredTopic withMovedAt(long[] offsets) {
-        return with(MirrorOffsets.MOVED_AT.written(storedOffsets, offsets));
+        return of(
+                toRecord().movedAtOffsets(trimmed(Arrays.stream(offsets).boxed().toList())));
     }
 
-    private MirroredTopic with(Map<String, String> offsets) {
+    /** Leaves out the -1 at the end, so that equal offsets have one form, and most topics need no list. */
+    static List<Long> trimmed(List<Long> offsets) {
+        int size = offsets.size();
+        while (size > 0 && offsets.get(size - 1) < 0) {
+            size--;
+        }
+        return List.copyOf(offsets.subList(0, size));
+    }
+
+    private static long at(List<Long> offsets, int partition) {
+        return partition >= 0 && partition < offsets.size() ? offsets.get(partition) : -1;
+    }
+
+    MirrorTopicRecord toRecord() {
+        return new MirrorTopicRecord()
+                .name(name)
+                .topicId(topicId)
+                .sourceTopicId(sourceTopicId)
+                .state(state.code())
+                .reason(reason)
+                .fence(fence.code())
+                .forced(forced)
+                .firstEpoch(firstEpoch)
+                .changedMs(changedMs)
+                .fromOffsets(fromOffsets)
+                .movedAtOffsets(movedAtOffsets);
+    }
+
+    static MirroredTopic of(MirrorTopicRecord record) {
         return new MirroredTopic(
-                name, topicId, sourceTopicId, state, reason, fence, forced, firstEpoch, changedMs, offsets);
-    }
-
-    /** The reason comes last, because only it may hold spaces. */
-    String stored() {
-        return topicId + " " + sourceTopicId + " " + state.code() + " " + fence.code() + " " + forced + " " + firstEpoch
-                + " " + changedMs + " " + reason;
-    }
-
-    static MirroredTopic parse(String name, String stored, Map<String, String> offsets) {
-        var fields = stored.split(" ", 8);
-        return new MirroredTopic(
-                name,
-                Uuid.parse(fields[0]),
-                Uuid.parse(fields[1]),
-                MirrorTopicState.of(Byte.parseByte(fields[2])),
-                fields[7],
-                MirrorFence.of(Byte.parseByte(fields[3])),
-                Boolean.parseBoolean(fields[4]),
-                Integer.parseInt(fields[5]),
-                Long.parseLong(fields[6]),
-                offsets);
+                record.name(),
+                record.topicId(),
+                record.sourceTopicId(),
+                MirrorTopicState.of(record.state()),
+                record.reason(),
+                MirrorFence.of(record.fence()),
+                record.forced(),
+                record.firstEpoch(),
+                record.changedMs(),
+                record.fromOffsets(),
+                record.movedAtOffsets());
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.ErrorCode;
@@ -249,7 +249,7 @@ class ControllerTest {
         assertEquals(
                 1,
                 RecordBatchCodec.decode(barrier.batch()).stream()
-                        .filter(record -> !History.isOwn(record))
+                        .filter(record -> !BarnabasImage.isOwn(record))
                         .count());
         log.fail(barrier);
         var secondBarrier = log.next();
@@ -415,7 +415,10 @@ class ControllerTest {
             assertFalse(leaving.toCompletableFuture().isDone());
             var proposal = log.next();
             var records = RecordBatchCodec.decode(proposal.batch());
-            assertTrue(records.stream().filter(record -> !History.isOwn(record)).count() <= 10_000);
+            assertTrue(records.stream()
+                            .filter(record -> !BarnabasImage.isOwn(record))
+                            .count()
+                    <= 10_000);
             log.commit(proposal);
             assertEquals(Math.max(0, left - 10_000), controller.image().topics().ledBy(1));
             // The registration changes last. If the controller failed before, the next one would move the remaining
@@ -448,7 +451,8 @@ class ControllerTest {
         get(controller.createTopics(topics("c")));
 
         var history = controller.image().history();
-        assertEquals(2, controller.image().records().filter(History::isOwn).count());
+        assertEquals(
+                2, controller.image().records().filter(BarnabasImage::isOwn).count());
         assertTrue(history.contains(before) && history.contains(first));
     }
 

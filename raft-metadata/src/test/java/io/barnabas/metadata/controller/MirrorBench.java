@@ -18,6 +18,7 @@ import io.barnabas.protocol.message.DeleteTopicsRequest;
 import io.barnabas.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
 import io.barnabas.protocol.metadata.RegisterBrokerRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.wire.ApiMessage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,6 +34,8 @@ final class MirrorBench {
     long nowMs = 1_000;
     /** Of the last decision. */
     MetadataChange change;
+    /** Of the last decision. */
+    List<ApiMessage> records;
 
     private final MirrorCopies copies;
     private List<Integer> voters = List.of(Deciders.NODE);
@@ -114,7 +117,7 @@ final class MirrorBench {
     }
 
     <R> R commit(Decision<R> decision) {
-        var records = RecordBatchCodec.decode(RecordBatchCodec.encode(decision.records()));
+        records = RecordBatchCodec.decode(RecordBatchCodec.encode(decision.records()));
         change = MetadataChange.of(image, records, image.index() + 1);
         image = change.after();
         return decision.response();

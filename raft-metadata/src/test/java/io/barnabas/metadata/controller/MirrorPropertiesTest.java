@@ -1,6 +1,7 @@
 package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -8,13 +9,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
+import io.barnabas.metadata.image.BarnabasImage;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirrorImage;
 import io.barnabas.metadata.image.MirroredTopic;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
+import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
@@ -34,6 +41,7 @@ import static io.barnabas.protocol.mirror.MirrorTopicState.RETURNED;
 import static io.barnabas.protocol.mirror.MirrorTopicState.STOPPED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,6 +52,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class MirrorPropertiesTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final List<String> NOTE_KEYS =
+            List.of("a", "sync.replicas", "sync.acls.0f", "fence.halfway", "fence.topic.a", "back.a");
+    private static final List<String> NOTE_TEXTS =
+            Arrays.asList(null, "", "3", "03", "true", "allow,deny", "00ff 0a0b", new Uuid(1, 2) + " 7 0");
     private static final int STEPS = 200;
     private static final Map<MirrorTopicState, Set<MirrorTopicState>> SUCCESSORS = Map.of(
             COPYING, Set.of(STOPPED, MOVED, DETACHED),
@@ -57,18 +69,28 @@ class MirrorPropertiesTest {
 
     @Test
     void noOrderOfRequestsBreaksTheRules() {
+        forEachSeed(seed -> new Run(seed).run(0));
+        if (Long.getLong("seed") == null) {
+            assertEquals(EnumSet.allOf(MirrorAction.class), effective, "each action has changed something");
+        }
+    }
+
+    @Test
+    void raisingTheLevelAtAnyMomentChangesNothingVisible() {
+        forEachSeed(seed ->
+                assertIterableEquals(new Run(seed).run(STEPS), new Run(seed).run(new Random(seed).nextInt(STEPS))));
+    }
+
+    private static void forEachSeed(LongConsumer property) {
         Long only = Long.getLong("seed");
         long first = only == null ? 0 : only;
         long end = only == null ? Long.getLong("seeds", 100) : only + 1;
         for (long seed = first; seed < end; seed++) {
             try {
-                new Run(seed).run();
+                property.accept(seed);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("Seed " + seed + " fails", e);
             }
-        }
-        if (only == null) {
-            assertEquals(EnumSet.allOf(MirrorAction.class), effective, "each action has changed something");
         }
     }
 
@@ -77,24 +99,60 @@ class MirrorPropertiesTest {
         private final MirrorBench bench;
         private final List<AlterMirrorRequest> sent = new ArrayList<>();
         private final Set<Uuid> usedIds = new HashSet<>();
+        private final List<Object> seen = new ArrayList<>();
+        private final Map<String, ConfigRecord> configsOfOldNode = new TreeMap<>();
 
         Run(long seed) {
             random = new Random(seed);
             bench = new MirrorBench(random::nextInt);
         }
 
-        void run() {
+        /** Raises barnabas.version before a step, and returns all that clients and brokers have seen. */
+        List<Object> run(int raisedAt) {
             for (int step = 0; step < STEPS; step++) {
+                if (step == raisedAt) {
+                    bench.image = bench.image.apply(BarnabasVersion.latestRecord());
+                }
                 var before = bench.image;
                 switch (random.nextInt(20)) {
                     case 0 -> bench.delete(any(NAMES));
                     case 1 -> elect();
+                    case 2 -> bench.commit(Decision.of(before.history().begin(new Uuid(9, step)), null));
                     default -> send(sent.isEmpty() || random.nextInt(4) > 0 ? fresh() : any(sent));
                 }
                 check(before, bench.image);
+                checkStoredForm(step >= raisedAt);
+                seen.add(List.of(
+                        shown(bench.mirror()),
+                        bench.mirror().deletedTopics(),
+                        bench.image.topics(),
+                        bench.image.history().position(),
+                        bench.image.settingsBytes()));
             }
             var restored = MetadataImage.EMPTY.applyAll(bench.image.records().toList());
             assertEquals(shown(bench.mirror()), shown(restored.mirror()), "a snapshot keeps the mirror");
+            return seen;
+        }
+
+        private void checkStoredForm(boolean isTyped) {
+            Stream.concat(bench.records.stream(), bench.image.records())
+                    .filter(BarnabasImage::isOwn)
+                    .forEach(record -> assertEquals(isTyped, !(record instanceof ConfigRecord), record::toString));
+            assertEquals(bench.image, SnapshotCodec.decode(SnapshotCodec.encode(bench.image)));
+            if (isTyped) {
+                return;
+            }
+            for (var record : bench.records) {
+                if (record instanceof ConfigRecord config && BarnabasImage.isOwn(config)) {
+                    configsOfOldNode.compute(
+                            config.resourceName() + " " + config.name(),
+                            (key, old) -> config.value() == null ? null : config);
+                }
+            }
+            var snapshot = Stream.concat(
+                    bench.image.records().filter(record -> !BarnabasImage.isOwn(record)),
+                    configsOfOldNode.values().stream());
+            assertEquals(bench.image.at(0), MetadataImage.EMPTY.applyAll(snapshot.toList()), "an old node's snapshot");
         }
 
         private <T> T any(List<T> choices) {
@@ -124,7 +182,7 @@ class MirrorPropertiesTest {
                     .topics(topics)
                     .turn(random.nextInt(4) == 0 ? -1 : bench.mirror().turn())
                     .forced(random.nextInt(4) == 0)
-                    .notes(random.nextBoolean() ? List.of() : List.of(note(any(NAMES), any(NAMES))));
+                    .notes(random.nextBoolean() ? List.of() : List.of(note(any(NOTE_KEYS), any(NOTE_TEXTS))));
             sent.add(request);
             return request;
         }
@@ -133,6 +191,7 @@ class MirrorPropertiesTest {
             var action = MirrorAction.of(request.action());
             var before = bench.image;
             var response = bench.ask(request);
+            seen.add(response);
             assertEquals(bench.mirror().turn(), response.turn());
             assertEquals(bench.mirror().revision(), response.revision());
             if (response.errorCode() != 0) {

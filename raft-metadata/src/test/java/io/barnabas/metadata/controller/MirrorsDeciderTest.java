@@ -4,15 +4,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.barnabas.metadata.image.ConfigsImage.ResourceType;
+import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.MirrorSource;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.CreatePartitionsRequest;
 import io.barnabas.protocol.message.StopMirrorRequest;
+import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import org.junit.jupiter.api.BeforeEach;
@@ -279,6 +281,10 @@ class MirrorsDeciderTest {
         assertEquals(Collections.nCopies(MirrorCopies.MAX_PARTITIONS, FIRST_EPOCH + 4), bench.epochs("b"));
         assertEquals(
                 Set.of("mirror-counters", "mirror-imported-ids"),
-                bench.image.configs().names(ResourceType.BROKER_LOGGER));
+                bench.image
+                        .records()
+                        .filter(BarnabasImage::isOwn)
+                        .map(record -> ((ConfigRecord) record).resourceName())
+                        .collect(Collectors.toSet()));
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import io.barnabas.metadata.controller.BrokerProcesses.Observations;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
@@ -49,6 +50,12 @@ class RegistrationDeciderTest {
         assertEquals(error.code(), decision.response().errorCode());
         assertTrue(decision.note().endsWith(reason), decision.note());
         assertTrue(decision.records().isEmpty());
+    }
+
+    @Test
+    void refusesAnEarlierReleaseOnceOurLevelIsRaised() {
+        image = image.apply(BarnabasVersion.latestRecord());
+        refused(ErrorCode.UNSUPPORTED_VERSION, "Start it with the release of the other nodes.", request -> {});
     }
 
     @Test

@@ -58,7 +58,8 @@ class HistoryTest {
         for (int i = 0; i < History.MAX_ERAS; i++) {
             image = elect(image, 10 + i);
         }
-        assertEquals(History.MAX_ERAS, image.records().filter(History::isOwn).count());
+        assertEquals(
+                History.MAX_ERAS, image.records().filter(BarnabasImage::isOwn).count());
         assertFalse(image.history().contains(of(original)));
         assertFalse(image.history().contains(new Position(History.FIRST_ERA, 1)));
         assertTrue(image.history().contains(of(elect(original, 10))));

@@ -12,6 +12,7 @@ import io.barnabas.metadata.MetadataNode;
 import io.barnabas.metadata.MetadataNodeConfig;
 import io.barnabas.metadata.controller.ControllerConfig;
 import io.barnabas.metadata.controller.TopicDefaults;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.LevelRange;
 import io.barnabas.metadata.quorum.JRaftQuorum;
 import io.barnabas.metadata.quorum.Quorum;
@@ -47,12 +48,14 @@ public final class MetadataVoter {
         var supported = new TreeMap<String, LevelRange>();
         SupportedFeatures.ALL.forEach(
                 range -> supported.put(range.name(), new LevelRange(range.lowest(), range.highest())));
+        var levels = new TreeMap<>(InitialFeatures.read(config));
+        levels.putIfAbsent(BarnabasVersion.FEATURE, BarnabasVersion.LATEST);
         var settings = new ControllerConfig(
                 config.nodeId(),
                 clusterId,
                 List.copyOf(voters.keySet()),
                 new TopicDefaults(config.numPartitions(), (short) config.defaultReplicationFactor()),
-                InitialFeatures.read(config),
+                levels,
                 supported,
                 config.kraftVersion(),
                 config.longValue("broker.session.timeout.ms"),

@@ -2,9 +2,11 @@ package io.barnabas.broker.controlplane.quorum;
 
 import java.util.List;
 
+import io.barnabas.metadata.image.BarnabasVersion;
+
 /**
- * The feature levels that this broker supports (KIP-584). They are those of Apache Kafka, because clients use them to
- * choose protocols.
+ * The feature levels that this broker supports (KIP-584). All but the last are those of Apache Kafka, because clients
+ * use them to choose protocols.
  */
 public final class SupportedFeatures {
     public static final List<Range> ALL = List.of(
@@ -14,7 +16,8 @@ public final class SupportedFeatures {
             new Range("group.version", (short) 0, (short) 1),
             new Range("eligible.leader.replicas.version", (short) 0, (short) 1),
             new Range("share.version", (short) 0, (short) 2),
-            new Range("streams.version", (short) 0, (short) 1));
+            new Range("streams.version", (short) 0, (short) 1),
+            new Range(BarnabasVersion.FEATURE, (short) 0, BarnabasVersion.LATEST));
 
     private SupportedFeatures() {}
 

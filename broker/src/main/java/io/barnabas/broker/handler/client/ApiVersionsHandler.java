@@ -141,7 +141,9 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Gr
         }
         response.apiKeys().sort(Comparator.comparing(ApiVersion::apiKey));
         if (context.apiVersion() >= 3) {
-            features.describe(response, context.apiVersion() < 4);
+            // Only our nodes and commands see our feature, so that Kafka's tools print what they print for Kafka.
+            boolean isOurs = request.clientSoftwareName().startsWith(Peers.SOFTWARE_NAME);
+            features.describe(response, context.apiVersion() < 4, isOurs);
         }
         return response;
     }

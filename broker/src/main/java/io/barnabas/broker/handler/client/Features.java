@@ -4,6 +4,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.FeaturesImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -27,10 +28,13 @@ public final class Features {
         this.kraftVersion = kraftVersion;
     }
 
-    /** @param withoutZero leave out features whose range begins at 0 */
-    void describe(ApiVersionsResponse response, boolean withoutZero) {
+    /**
+     * @param withoutZero leave out features whose range begins at 0
+     * @param withOwn show {@code barnabas.version}, in every version of the response
+     */
+    void describe(ApiVersionsResponse response, boolean withoutZero, boolean withOwn) {
         for (var feature : SupportedFeatures.ALL) {
-            if (feature.lowest() > 0 || !withoutZero) {
+            if (feature.name().equals(BarnabasVersion.FEATURE) ? withOwn : (feature.lowest() > 0 || !withoutZero)) {
                 response.supportedFeatures()
                         .add(new SupportedFeatureKey()
                                 .name(feature.name())
@@ -42,7 +46,7 @@ public final class Features {
         var levels = new TreeMap<>(image.features().levels());
         levels.put(FeaturesImage.KRAFT_VERSION, image.features().kraftVersion(kraftVersion));
         levels.forEach((name, level) -> {
-            if (level != 0) {
+            if (level != 0 && (withOwn || !name.equals(BarnabasVersion.FEATURE))) {
                 response.finalizedFeatures()
                         .add(new FinalizedFeatureKey()
                                 .name(name)

@@ -1,7 +1,6 @@
 package io.barnabas.broker.controlplane.publisher;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 import io.barnabas.metadata.image.MetadataChange;
@@ -26,7 +25,8 @@ class MirrorLinesTest {
 
     private static MirroredTopic copy(String name) {
         var id = new Uuid(9, name.hashCode());
-        return new MirroredTopic(name, id, id, MirrorTopicState.COPYING, "", MirrorFence.NONE, false, 0, 0, Map.of());
+        return new MirroredTopic(
+                name, id, id, MirrorTopicState.COPYING, "", MirrorFence.NONE, false, 0, 0, List.of(), List.of());
     }
 
     private MetadataChange change(Consumer<MirrorRecords> action) {

@@ -68,7 +68,8 @@ class WriteModesTest {
                         .leaderEpoch(FIRST_EPOCH));
         var records = new MirrorRecords(image.mirror());
         records.source("source:9092", "source", false, ".*", 0, 0);
-        records.put(new MirroredTopic("t", ID, ID, state, "", MirrorFence.NONE, false, FIRST_EPOCH, 0, Map.of()));
+        records.put(new MirroredTopic(
+                "t", ID, ID, state, "", MirrorFence.NONE, false, FIRST_EPOCH, 0, List.of(), List.of()));
         for (var record : records.records()) {
             image = image.apply(record);
         }

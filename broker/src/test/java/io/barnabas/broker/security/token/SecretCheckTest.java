@@ -6,8 +6,8 @@ import java.util.Map;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
-import io.barnabas.metadata.image.TokenFingerprint;
 import io.barnabas.protocol.metadata.DelegationTokenRecord;
+import io.barnabas.protocol.metadata.TokenFingerprintRecord;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,7 +17,7 @@ class SecretCheckTest {
     private static MetadataChange issued(MetadataImage before, String tokenId, String secret) {
         var records = List.of(
                 new DelegationTokenRecord().tokenId(tokenId),
-                TokenFingerprint.toRecord(new TokenSecret(secret).fingerprint()));
+                new TokenFingerprintRecord().fingerprint(new TokenSecret(secret).fingerprint()));
         return MetadataChange.of(before, records, before.index() + 1);
     }
 

@@ -10,6 +10,7 @@ import io.barnabas.broker.controlplane.quorum.KafkaSecrets;
 import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.metadata.StoredMetadata;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.FeaturesImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.metadata.FeatureLevelRecord;
@@ -74,7 +75,8 @@ public final class Adoption implements Closeable {
     /** Takes the data over. Precondition: there are no {@link #obstacles}. */
     public void run() throws IOException {
         folders.emptyOurs();
-        var image = kafka.image();
+        // The cluster has only this node, so none can lack the level.
+        var image = kafka.image().apply(BarnabasVersion.latestRecord());
         if (kafka.kraftVersion() > 0) {
             image = image.apply(
                     new FeatureLevelRecord().name(FeaturesImage.KRAFT_VERSION).featureLevel((short)

@@ -17,13 +17,12 @@ import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.metadata.StoredMetadata;
+import io.barnabas.metadata.image.BarnabasImage;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.FeaturesImage;
-import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataImage;
-import io.barnabas.metadata.image.MirrorImage;
 import io.barnabas.metadata.image.MirroredTopic;
-import io.barnabas.metadata.image.TokenFingerprint;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.VotersRecord;
@@ -161,18 +160,20 @@ public final class HandBack implements Closeable {
     }
 
     /**
-     * Whether the record is part of Apache Kafka's metadata. Our own config keys are not, nor is {@code kraft.version},
-     * which Kafka stores with the voters.
+     * Whether the record is part of Apache Kafka's metadata. Our own records, feature and config keys are not, nor is
+     * {@code kraft.version}, which Kafka stores with the voters.
      */
     private static boolean isPartOfKafka(ApiMessage record) {
+        if (BarnabasImage.isOwn(record)) {
+            return false;
+        }
         if (record instanceof ConfigRecord config) {
             var table = config.resourceType() == ResourceType.TOPIC.id() ? ConfigTable.TOPIC : ConfigTable.BROKER;
-            return !History.isOwn(record)
-                    && !MirrorImage.isOwn(record)
-                    && !TokenFingerprint.isOwn(record)
-                    && table.find(config.name()).filter(key -> key.own()).isEmpty();
+            return table.find(config.name()).filter(key -> key.own()).isEmpty();
         }
-        return !(record instanceof FeatureLevelRecord level) || !level.name().equals(FeaturesImage.KRAFT_VERSION);
+        return !(record instanceof FeatureLevelRecord level)
+                || !List.of(FeaturesImage.KRAFT_VERSION, BarnabasVersion.FEATURE)
+                        .contains(level.name());
     }
 
     /** The voters, if they are in the log and not in the configuration (KIP-853); else null. */

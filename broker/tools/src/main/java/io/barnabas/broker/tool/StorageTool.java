@@ -29,6 +29,7 @@ import io.barnabas.broker.tool.terminal.Subcommands;
 import io.barnabas.broker.tool.terminal.Subcommands.Mistake;
 import io.barnabas.broker.tool.terminal.Subcommands.Parsed;
 import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 import io.barnabas.storage.checkpoint.MetaProperties;
@@ -457,9 +458,11 @@ public final class StorageTool {
             if (name.equals("metadata.version")) {
                 releaseOf(level);
             } else {
-                int highest = Release.highestLevel(name)
-                        .orElseThrow(() -> new Refusal("Unsupported feature: " + name + ". Supported features are: "
-                                + Release.featureNames()));
+                int highest = name.equals(BarnabasVersion.FEATURE)
+                        ? BarnabasVersion.LATEST
+                        : Release.highestLevel(name)
+                                .orElseThrow(() -> new Refusal("Unsupported feature: " + name
+                                        + ". Supported features are: " + Release.featureNames()));
                 if (level < 0 || level > highest) {
                     throw new Refusal("Feature level " + level + " is not supported for feature " + name);
                 }
@@ -472,7 +475,9 @@ public final class StorageTool {
         }
         // The configuration decides it: controller.quorum.voters fixes the voters.
         levels.remove("kraft.version");
-        levels.values().removeIf(level -> level == 0);
+        // Our own feature begins at its latest level unless it is named.
+        levels.entrySet()
+                .removeIf(level -> level.getValue() == 0 && !level.getKey().equals(BarnabasVersion.FEATURE));
         return levels;
     }
 

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
+import io.barnabas.metadata.image.BarnabasVersion;
 import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -56,6 +57,15 @@ class FormatFeaturesTest {
         assertThrows(IllegalArgumentException.class, () -> levelsOfKafka(features));
         assertEquals(1, format(features));
         assertFalse(Files.exists(dir.resolve("ours")));
+    }
+
+    @Test
+    void aClusterCanBeginBelowOurLatestLevelButNotAbove() throws IOException {
+        assertEquals(1, format("barnabas.version=" + (BarnabasVersion.LATEST + 1)));
+        assertEquals(0, format("barnabas.version=0"));
+        assertEquals(
+                (short) 0,
+                InitialFeatures.read(BrokerConfig.load(configFile(), Map.of())).get("barnabas.version"));
     }
 
     private void assertSameAsKafka(String... features) throws Exception {

@@ -20,8 +20,8 @@ import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.metadata.StoredMetadata;
+import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
-import io.barnabas.metadata.image.MirrorImage;
 import io.barnabas.metadata.image.MirrorRecords;
 import io.barnabas.metadata.image.MirroredTopic;
 import io.barnabas.protocol.metadata.ConfigRecord;
@@ -152,7 +152,7 @@ class MigrationToolIT {
         try (var stored = StoredMetadata.open(MetadataVoter.stopped(config, DirectoryIdentity.ensure(config)))) {
             assertEquals(
                     List.of(),
-                    stored.image().records().filter(MirrorImage::isOwn).toList());
+                    stored.image().records().filter(BarnabasImage::isOwn).toList());
         }
     }
 
@@ -163,7 +163,8 @@ class MigrationToolIT {
             var id = stored.image().topics().byName(TOPIC).id();
             var mirror = new MirrorRecords(stored.image().mirror());
             mirror.source("127.0.0.1:0", "the-source", false, "", 0, 0);
-            mirror.put(new MirroredTopic(TOPIC, id, id, state, "", MirrorFence.NONE, false, 0, 0, Map.of()));
+            mirror.put(
+                    new MirroredTopic(TOPIC, id, id, state, "", MirrorFence.NONE, false, 0, 0, List.of(), List.of()));
             stored.append(mirror.records().stream());
         }
     }

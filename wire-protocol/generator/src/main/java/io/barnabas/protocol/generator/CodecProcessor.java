@@ -12,7 +12,10 @@ import javax.lang.model.SourceVersion;
 import javax.lang.model.element.TypeElement;
 import javax.tools.Diagnostic;
 
-/** Writes all codecs, and the enum of APIs, in the first round of a compilation of {@code wire-protocol}. */
+/**
+ * Writes all codecs, the enum of APIs and the list of metadata records, in the first round of a compilation of
+ * {@code wire-protocol}.
+ */
 @SupportedAnnotationTypes("*")
 public final class CodecProcessor extends AbstractProcessor {
     private boolean done;
@@ -42,10 +45,13 @@ public final class CodecProcessor extends AbstractProcessor {
 
     private void generate() throws IOException {
         List<Schemas.Message> apis = new ArrayList<>();
+        List<Schemas.Message> records = new ArrayList<>();
         for (var jar : SchemaJar.ALL) {
             for (var message : jar.messages(CodecProcessor.class.getClassLoader())) {
                 if (message.type().equals("request") || message.type().equals("response")) {
                     apis.add(message);
+                } else if (jar.javaPackage().endsWith(".metadata")) {
+                    records.add(message);
                 }
                 if (!message.versions().isEmpty()) {
                     write(
@@ -55,6 +61,7 @@ public final class CodecProcessor extends AbstractProcessor {
             }
         }
         write("io.barnabas.protocol.message.ApiKey", new ApiKeyEmitter(apis).source());
+        write("io.barnabas.protocol.metadata.MetadataRecordTypes", RecordTypesEmitter.source(records));
     }
 
     private void write(String className, String source) throws IOException {

@@ -12,6 +12,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.assess.Report.Section;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -46,6 +47,7 @@ final class BrokerSurvey {
         Map<String, Integer> features = new TreeMap<>();
         versions.values().forEach(response -> response.finalizedFeatures()
                 .forEach(feature -> features.merge(feature.name(), (int) feature.maxVersionLevel(), Math::max)));
+        features.remove(BarnabasVersion.FEATURE);
         var release = Optional.ofNullable(features.remove(METADATA_VERSION))
                 .map(level -> Release.ofLevel(level).map(Release::name).orElse("level " + level));
 

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -114,7 +115,9 @@ final class Upgrade {
                 .orElseThrow(() -> new Refusal("No broker tells the feature levels at its advertised address."))
                 .finalizedFeatures()
                 .forEach(feature -> current.put(feature.name(), (int) feature.maxVersionLevel()));
-        return Release.latest().levels().entrySet().stream()
+        var latest = new TreeMap<>(Release.latest().levels());
+        latest.put(BarnabasVersion.FEATURE, BarnabasVersion.LATEST);
+        return latest.entrySet().stream()
                 .map(newest -> new Raise(newest.getKey(), current.getOrDefault(newest.getKey(), 0), newest.getValue()))
                 .filter(raise -> raise.from() < raise.to())
                 .toList();
@@ -129,17 +132,23 @@ final class Upgrade {
                 obstacles.add("Node " + id + " does not answer. Start it, or remove it with \"barnabas cluster remove "
                         + id + "\".");
             } else if (isBroker) {
-                // The answer may leave out features whose range begins at 0. The controller checks those.
                 raises.stream()
-                        .filter(raise -> answers.get(id).supportedFeatures().stream()
-                                .anyMatch(known ->
-                                        known.name().equals(raise.feature()) && known.maxVersion() < raise.to()))
+                        .filter(raise -> lacks(answers.get(id), raise))
                         .findFirst()
                         .ifPresent(raise -> obstacles.add("Node " + id + " does not support " + raise.feature() + " "
                                 + raise.name(raise.to()) + ". Restart it with the new version."));
             }
         }
         return obstacles;
+    }
+
+    /** The answer may leave out Kafka's features whose range begins at 0. The controller checks those. */
+    private static boolean lacks(ApiVersionsResponse answer, Raise raise) {
+        return answer.supportedFeatures().stream()
+                .filter(known -> known.name().equals(raise.feature()))
+                .findFirst()
+                .map(known -> known.maxVersion() < raise.to())
+                .orElse(raise.feature().equals(BarnabasVersion.FEATURE));
     }
 
     private static Optional<String> refusal(Client client, List<Raise> raises, boolean onlyChecks) {

@@ -10,6 +10,7 @@ import io.barnabas.broker.client.balance.BrokerState;
 import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.broker.client.balance.PartitionState;
 import io.barnabas.broker.format.Release;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -110,7 +111,9 @@ class NodeRulesTest {
 
     private static ApiVersionsResponse node(int supported, int finalized) {
         var answer = new ApiVersionsResponse().finalizedFeaturesEpoch(finalized);
-        Release.latest().levels().forEach((name, level) -> {
+        var levels = Release.latest().levels();
+        levels.put(BarnabasVersion.FEATURE, BarnabasVersion.LATEST);
+        levels.forEach((name, level) -> {
             boolean isMetadata = name.equals("metadata.version");
             answer.supportedFeatures()
                     .add(new ApiVersionsResponse.SupportedFeatureKey()
@@ -136,6 +139,20 @@ class NodeRulesTest {
                         .map(sentence -> sentence.substring(0, 23))
                         .toList());
         assertEquals(List.of(), Upgrade.raises(Map.of(1, node(newest + 1, newest + 1))));
+    }
+
+    @Test
+    void aBrokerThatDoesNotNameOurFeatureHoldsUpTheUpgrade() {
+        int newest = Release.latest().level();
+        var answers = Map.of(1, node(newest, newest), 2, node(newest, newest), 3, node(newest, newest));
+        answers.values().forEach(answer -> answer.finalizedFeatures()
+                .removeIf(each -> each.name().equals("barnabas.version")));
+        answers.get(2).supportedFeatures().removeIf(each -> each.name().equals("barnabas.version"));
+        var raises = Upgrade.raises(answers);
+        assertEquals(List.of(new Upgrade.Raise("barnabas.version", 0, 1)), raises);
+        assertEquals(
+                List.of("Node 2 does not support barnabas.version 1. Restart it with the new version."),
+                Upgrade.obstacles(members(false, List.of(1), List.of()), answers, raises));
     }
 
     @Test
