@@ -6,6 +6,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.FeaturesImage;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.NodeAbility;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 
 /**
@@ -13,12 +14,6 @@ import io.barnabas.protocol.message.BrokerRegistrationRequest;
  * sentence for the client, or nothing if they are. Any thread, and cheap enough for each request.
  */
 public final class GroupTypes {
-    /**
-     * A broker that serves these groups registers with this feature, which is never enabled. Kafka's features cannot
-     * tell: earlier releases name them too, but would drop such a group when they become its coordinator.
-     */
-    private static final String FEATURE = "barnabas.group.types";
-
     private static final String SHARE_VERSION = "share.version";
     private static final String STREAMS_VERSION = "streams.version";
     private static final String PROTOCOLS = "group.coordinator.rebalance.protocols";
@@ -39,10 +34,7 @@ public final class GroupTypes {
 
     /** The entry for a broker's registration. */
     public static BrokerRegistrationRequest.Feature asFeature() {
-        return new BrokerRegistrationRequest.Feature()
-                .name(FEATURE)
-                .minSupportedVersion((short) 0)
-                .maxSupportedVersion((short) 1);
+        return NodeAbility.GROUP_TYPES.entry(1);
     }
 
     public Optional<String> refusalOfShareGroups(MetadataImage image) {
@@ -82,7 +74,7 @@ public final class GroupTypes {
         }
         // A fenced broker counts too: it may come back and lead a partition of a coordinator.
         return image.cluster().brokers().stream()
-                .filter(broker -> !broker.features().containsKey(FEATURE))
+                .filter(broker -> NodeAbility.GROUP_TYPES.of(broker).isEmpty())
                 .findFirst()
                 .map(broker -> what + " are off until all brokers are upgraded: broker " + broker.id()
                         + " runs an earlier release. Upgrade it, or unregister it if it is gone for good.");

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.NodeAbility;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 
 /**
@@ -13,11 +14,6 @@ import io.barnabas.protocol.message.BrokerRegistrationRequest;
 public final class ParallelFetchers {
     /** A leader keeps a session for each fetcher outside of its limits, so their number is limited. */
     private static final short MAX_FETCHERS = 64;
-    /**
-     * A broker registers how many fetchers of a follower it tells apart as the highest level of this feature, which is
-     * never enabled. On a broker without it, they would end each other's sessions and waits.
-     */
-    private static final String FEATURE = "barnabas.replica.fetchers";
 
     private static final List<String> NAMES = IntStream.range(0, MAX_FETCHERS)
             .mapToObj(number -> number == 0 ? "" : "fetcher " + number)
@@ -27,17 +23,15 @@ public final class ParallelFetchers {
 
     /** The entry for a broker's registration. */
     public static BrokerRegistrationRequest.Feature asFeature() {
-        return new BrokerRegistrationRequest.Feature()
-                .name(FEATURE)
-                .minSupportedVersion((short) 0)
-                .maxSupportedVersion(MAX_FETCHERS);
+        return NodeAbility.REPLICA_FETCHERS.entry(MAX_FETCHERS);
     }
 
     /** How many fetchers this broker may use for a leader. */
     public static int acceptedBy(int leaderId, MetadataImage image) {
         var broker = image.cluster().broker(leaderId);
-        var range = broker == null ? null : broker.features().get(FEATURE);
-        return range == null ? 1 : Math.max(1, Math.min(MAX_FETCHERS, range.highest()));
+        int accepted =
+                broker == null ? 1 : NodeAbility.REPLICA_FETCHERS.of(broker).orElse(1);
+        return Math.max(1, Math.min(MAX_FETCHERS, accepted));
     }
 
     static String nameOf(int number) {

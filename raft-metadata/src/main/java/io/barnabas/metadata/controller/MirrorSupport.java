@@ -3,6 +3,7 @@ package io.barnabas.metadata.controller;
 import java.util.List;
 
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.NodeAbility;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 import io.barnabas.protocol.message.ControllerRegistrationRequest;
@@ -13,8 +14,7 @@ import io.barnabas.protocol.metadata.RegisterControllerRecord;
  * a controller would let the broker in.
  */
 public final class MirrorSupport {
-    /** A node that knows mirrors registers with this feature, which is never enabled. */
-    static final String FEATURE = "barnabas.mirror";
+    static final String FEATURE = NodeAbility.MIRROR.feature();
 
     private final int nodeId;
     private final List<Integer> voters;
@@ -29,10 +29,7 @@ public final class MirrorSupport {
 
     /** The entry for a broker's registration. */
     public static BrokerRegistrationRequest.Feature ofBroker() {
-        return new BrokerRegistrationRequest.Feature()
-                .name(FEATURE)
-                .minSupportedVersion((short) 0)
-                .maxSupportedVersion((short) 1);
+        return NodeAbility.MIRROR.entry(1);
     }
 
     /** The entry for a controller's registration. */

@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.NodeAbility;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 
 /**
@@ -11,12 +12,6 @@ import io.barnabas.protocol.message.BrokerRegistrationRequest;
  * @param heapBytes the maximum heap of the node
  */
 public record PartitionHeap(long heapBytes) {
-    /**
-     * A broker registers its heap in MiB as the highest level of this feature, which is never enabled. Older controllers
-     * and Apache Kafka store such a registration like any other, whereas a new kind of record would stop them.
-     */
-    private static final String FEATURE = "barnabas.heap.mib";
-
     private static final long REPLICA_BYTES = 6_656;
     private static final long PARTITION_BYTES = 512;
     private static final long TOPIC_BYTES = 1_024;
@@ -36,16 +31,13 @@ public record PartitionHeap(long heapBytes) {
 
     /** Null if the broker has not reported its heap. */
     static PartitionHeap of(BrokerImage broker) {
-        var range = broker.features().get(FEATURE);
-        return range == null ? null : new PartitionHeap((long) range.highest() << 20);
+        var mib = NodeAbility.HEAP_MIB.of(broker);
+        return mib.isEmpty() ? null : new PartitionHeap((long) mib.getAsInt() << 20);
     }
 
     /** The entry for a broker's registration. */
     public BrokerRegistrationRequest.Feature asFeature() {
-        return new BrokerRegistrationRequest.Feature()
-                .name(FEATURE)
-                .minSupportedVersion((short) 0)
-                .maxSupportedVersion((short) Math.min(Short.MAX_VALUE, mib()));
+        return NodeAbility.HEAP_MIB.entry(mib());
     }
 
     public long mib() {

@@ -1,0 +1,42 @@
+package io.barnabas.metadata.image;
+
+import java.util.OptionalInt;
+
+import io.barnabas.protocol.message.BrokerRegistrationRequest;
+
+/**
+ * What release 0.3.0 tells about a node: the highest level of a feature that it registers, and that is never enabled. A
+ * node registers before it knows the cluster's {@link BarnabasVersion}, so it names these at every level. Add none: a new
+ * ability is a new level.
+ */
+public enum NodeAbility {
+    /** The maximum heap of a broker. */
+    HEAP_MIB("barnabas.heap.mib"),
+    /** How many fetchers of one follower a leader tells apart. Without it, they end each other's sessions and waits. */
+    REPLICA_FETCHERS("barnabas.replica.fetchers"),
+    /** Share and streams groups. Earlier releases name Kafka's features for them too, but would drop such a group. */
+    GROUP_TYPES("barnabas.group.types"),
+    MIRROR("barnabas.mirror");
+
+    private final String feature;
+
+    NodeAbility(String feature) {
+        this.feature = feature;
+    }
+
+    public String feature() {
+        return feature;
+    }
+
+    /** The entry for a broker's registration. The amount is 1 where there is nothing to count. */
+    public BrokerRegistrationRequest.Feature entry(long amount) {
+        return new BrokerRegistrationRequest.Feature().name(feature).maxSupportedVersion((short)
+                Math.min(Short.MAX_VALUE, amount));
+    }
+
+    /** Empty if the broker runs an earlier release. */
+    public OptionalInt of(BrokerImage broker) {
+        var range = broker.features().get(feature);
+        return range == null ? OptionalInt.empty() : OptionalInt.of(range.highest());
+    }
+}
