@@ -1,6 +1,8 @@
 package io.barnabas.protocol.mirror;
 
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -50,8 +52,18 @@ public enum MirrorNoteKind {
         return new MirrorNoteRecord().kind(code).subject(subject);
     }
 
+    /** The note of this kind among those of DescribeMirror; empty if there is none, or if its text does not fit. */
+    public Optional<MirrorNoteRecord> find(Map<String, String> notes, String subject) {
+        var note = parse(keyFor(subject), notes.get(keyFor(subject)));
+        return note.kind() == code && !note.removed() ? Optional.of(note) : Optional.empty();
+    }
+
+    public String keyFor(String subject) {
+        return prefix + subject;
+    }
+
     public static String key(MirrorNoteRecord note) {
-        return of(note).prefix + note.subject();
+        return of(note).keyFor(note.subject());
     }
 
     /** Null for a removal. */

@@ -1,6 +1,8 @@
 package io.barnabas.protocol.mirror;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.MirrorNoteRecord;
@@ -45,6 +47,7 @@ class MirrorNoteKindTest {
             for (var text :
                     List.of(" ", "+3", "003", "00FF", "00ff 0a", " 0a", "deny,allow", ID + " 7", ID + " 7 99999")) {
                 assertSameNote(TEXT.about(key).text(text), key, text);
+                assertEquals(Optional.empty(), WAY_BACK.find(Map.of(key, text), "t"));
             }
         }
     }

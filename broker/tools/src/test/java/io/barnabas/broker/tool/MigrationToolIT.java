@@ -17,10 +17,12 @@ import java.util.stream.Stream;
 import io.barnabas.broker.Broker;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
+import io.barnabas.broker.controlplane.quorum.MetadataFolders;
 import io.barnabas.broker.controlplane.quorum.MetadataVoter;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.metadata.StoredMetadata;
 import io.barnabas.metadata.image.BarnabasImage;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MirrorRecords;
 import io.barnabas.metadata.image.MirroredTopic;
@@ -153,6 +155,31 @@ class MigrationToolIT {
             assertEquals(
                     List.of(),
                     stored.image().records().filter(BarnabasImage::isOwn).toList());
+        }
+    }
+
+    @Test
+    void newAndAdoptedClustersHaveOurLevelButKafkaDoesNotGetIt() throws Exception {
+        makeTopic();
+        var config = BrokerConfig.load(file, Map.of());
+        assertHasOurLevel(config);
+        assertEquals(0, run("hand-back", file, "--yes").code());
+        try (var files = Files.list(new MetadataFolders(config.metadataLogDir()).kafkas())) {
+            var snapshot = files.filter(each -> each.toString().endsWith(".checkpoint"))
+                    .findAny()
+                    .orElseThrow();
+            var bytes = Files.readString(snapshot, StandardCharsets.ISO_8859_1);
+            // The name, the level 1 and no tagged fields. In a registration, the level 0 follows the name.
+            assertTrue(bytes.contains("group.version\0\1\0"));
+            assertFalse(bytes.contains("barnabas.version\0\1\0"));
+        }
+        assertEquals(0, run("adopt", file, "--yes").code());
+        assertHasOurLevel(config);
+    }
+
+    private static void assertHasOurLevel(BrokerConfig config) throws IOException {
+        try (var stored = StoredMetadata.open(MetadataVoter.stopped(config, DirectoryIdentity.ensure(config)))) {
+            assertEquals(BarnabasVersion.LATEST, stored.image().features().level("barnabas.version"));
         }
     }
 

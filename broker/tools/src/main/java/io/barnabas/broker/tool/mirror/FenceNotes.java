@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.Operation;
@@ -14,15 +12,14 @@ import io.barnabas.broker.client.access.PatternType;
 import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.ResourcePattern;
 import io.barnabas.broker.client.access.ResourceType;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 /**
  * The notes that say which ACLs a cut-over has made at the source. Only those may be removed there, and they must not
  * be copied here.
  */
 public final class FenceNotes {
-    private static final String PREFIX = "fence.topic.";
-    private static final String ALLOW = "allow";
-    private static final String DENY = "deny";
+    private static final String PREFIX = MirrorNoteKind.FENCE_ACLS.keyFor("");
     private static final String EVERYBODY = "User:*";
 
     private FenceNotes() {}
@@ -47,9 +44,8 @@ public final class FenceNotes {
 
     /** The note for a topic. An ACL that the source had before is not ours. */
     public static String value(boolean makesAllow, boolean makesDeny) {
-        return Stream.of(makesAllow ? ALLOW : "", makesDeny ? DENY : "")
-                .filter(word -> !word.isEmpty())
-                .collect(Collectors.joining(","));
+        return MirrorNoteKind.text(
+                MirrorNoteKind.FENCE_ACLS.about("").madeAllowAcl(makesAllow).madeDenyAcl(makesDeny));
     }
 
     /** Our ACLs on all topics. */
@@ -63,12 +59,12 @@ public final class FenceNotes {
 
     /** Our ACLs on one topic. */
     public static List<Acl> acls(Map<String, String> notes, String topic) {
-        var words = List.of(notes.getOrDefault(key(topic), "").split(","));
+        var note = MirrorNoteKind.parse(key(topic), notes.get(key(topic)));
         var acls = new ArrayList<Acl>();
-        if (words.contains(ALLOW)) {
+        if (note.madeAllowAcl()) {
             acls.add(allow(topic));
         }
-        if (words.contains(DENY)) {
+        if (note.madeDenyAcl()) {
             acls.add(deny(topic));
         }
         return acls;

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -31,7 +32,7 @@ final class Imports {
     private final Set<String> changed = new TreeSet<>();
 
     Imports(String kind, Map<String, String> notes) {
-        prefix = "sync." + kind + ".";
+        prefix = MirrorNoteKind.SYNCED.keyFor(kind + ".");
         notes.forEach((key, value) -> {
             if (key.startsWith(prefix)) {
                 hashes.put(key, new TreeSet<>(List.of(value.split(" "))));

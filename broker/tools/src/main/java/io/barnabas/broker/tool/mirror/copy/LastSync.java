@@ -5,11 +5,13 @@ import java.util.Optional;
 import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.protocol.metadata.MirrorNoteRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 /** What the mirror remembers of the last sync without problems. If the source is lost, nobody else can tell. */
 public final class LastSync {
-    private static final String HELD_BACK_NOTE = "sync.held-back";
+    private static final String HELD_BACK_NOTE = MirrorNoteKind.HELD_BACK.keyFor("");
 
     private LastSync() {}
 
@@ -20,8 +22,10 @@ public final class LastSync {
 
     /** The state must have its notes. */
     static int heldBackGroups(MirrorState state) {
-        var note = state.notes().getOrDefault(HELD_BACK_NOTE, "");
-        return note.matches("\\d{1,9}") ? Integer.parseInt(note) : 0;
+        return MirrorNoteKind.HELD_BACK
+                .find(state.notes(), "")
+                .map(MirrorNoteRecord::count)
+                .orElse(0);
     }
 
     /** A sentence if it has held back offsets. The state must have its notes. */

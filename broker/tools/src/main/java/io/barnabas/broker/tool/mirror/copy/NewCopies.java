@@ -22,12 +22,14 @@ import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicConfig;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.metadata.MirrorNoteRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 /** Plans and creates the copies of some topics. */
 final class NewCopies {
     /** The note with the number of replicas that the operator has chosen, for topics that later syncs add. */
-    static final String REPLICAS_NOTE = "sync.replicas";
+    static final String REPLICAS_NOTE = MirrorNoteKind.REPLICAS.keyFor("");
 
     /** The controller writes at most 10,000 records for a request. */
     private static final int RECORDS_AT_ONCE = 8_000;
@@ -89,8 +91,10 @@ final class NewCopies {
     }
 
     static OptionalInt chosenReplicas(MirrorState state) {
-        var note = state.notes().getOrDefault(REPLICAS_NOTE, "");
-        return note.matches("\\d{1,4}") ? OptionalInt.of(Integer.parseInt(note)) : OptionalInt.empty();
+        return MirrorNoteKind.REPLICAS.find(state.notes(), "").stream()
+                .mapToInt(MirrorNoteRecord::count)
+                .filter(count -> count >= 0 && count <= Short.MAX_VALUE)
+                .findAny();
     }
 
     /** A copy is as safe as its original, and as the other topics here, if there are enough brokers. */

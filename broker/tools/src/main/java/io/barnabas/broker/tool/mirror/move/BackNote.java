@@ -5,6 +5,7 @@ import java.util.Optional;
 import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 /**
  * The way back of a topic is under way. From the moment at which this note exists, the source may have changed.
@@ -16,21 +17,19 @@ record BackNote(long producerId, short producerEpoch) {
 
     /** Empty if the way back has not begun. The note of an earlier copy of the topic does not count. */
     static Optional<BackNote> of(MirrorState state, MirrorTopic topic) {
-        var words = state.notes().getOrDefault(key(topic), "").split(" ", -1);
-        return words[0].equals(topic.topicId().toString())
-                ? Optional.of(new BackNote(Long.parseLong(words[1]), Short.parseShort(words[2])))
-                : Optional.empty();
+        return MirrorNoteKind.WAY_BACK
+                .find(state.notes(), topic.name())
+                .filter(note -> note.topicId().equals(topic.topicId()))
+                .map(note -> new BackNote(note.producerId(), note.producerEpoch()));
     }
 
     void addTo(MirrorAlteration request, MirrorTopic topic) {
-        request.note(key(topic), topic.topicId() + " " + producerId + " " + producerEpoch);
+        var note = MirrorNoteKind.WAY_BACK.about(topic.name()).topicId(topic.topicId());
+        note.producerId(producerId).producerEpoch(producerEpoch);
+        request.note(MirrorNoteKind.key(note), MirrorNoteKind.text(note));
     }
 
     static void removeIn(MirrorAlteration request, MirrorTopic topic) {
-        request.note(key(topic), null);
-    }
-
-    private static String key(MirrorTopic topic) {
-        return "back." + topic.name();
+        request.note(MirrorNoteKind.WAY_BACK.keyFor(topic.name()), null);
     }
 }

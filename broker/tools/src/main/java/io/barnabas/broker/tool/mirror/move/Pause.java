@@ -12,11 +12,12 @@ import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.copy.Sync;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 /** The part of a cut-over in which no application writes: from a quiet source to the decision that moves the topics. */
 final class Pause {
     /** While this note exists, some topics of one cut-over have moved and the others must follow. */
-    static final String HALFWAY = "fence.halfway";
+    static final String HALFWAY = MirrorNoteKind.HALFWAY.keyFor("");
 
     /** Long enough for a write that was under way to show. */
     private static final long QUIET_MS = 2_000;
