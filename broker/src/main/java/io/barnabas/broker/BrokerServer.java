@@ -189,6 +189,7 @@ public final class BrokerServer implements AutoCloseable {
         var position = parts.add(new PositionWriter(logs, readers));
         metadata.listen(parts.add(metadataPublisher(incarnationId, position)));
         parts.add(() -> environment.await(lifecycle.stop(), SHUTDOWN_WAIT_MS));
+        parts.add(() -> environment.await(handOver(), 2 * SHUTDOWN_WAIT_MS));
         return lifecycle.start().thenCompose(cluster()::applied);
     }
 
@@ -319,7 +320,18 @@ public final class BrokerServer implements AutoCloseable {
      * one, as far as possible. {@link #close} also does this, and waits for it.
      */
     public CompletionStage<Void> leave() {
-        return lifecycle.stop();
+        return handOver().thenCompose(drained -> lifecycle.stop());
+    }
+
+    private CompletionStage<Void> handOver() {
+        var drained = partitions().handOver();
+        var deadline = environment.timer().schedule(SHUTDOWN_WAIT_MS, () -> {
+            LOG.warn(
+                    "The followers have not caught up within {} ms. The broker stops anyway, so records with acks=1 may be lost",
+                    SHUTDOWN_WAIT_MS);
+            drained.complete(null);
+        });
+        return drained.thenRun(deadline::cancel);
     }
 
     /**

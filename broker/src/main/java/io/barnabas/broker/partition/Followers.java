@@ -330,6 +330,34 @@ final class Followers {
         return List.copyOf(wanted);
     }
 
+    /** @param wanted the result of {@link #wantedIsr}. If it is null, the open proposal counts */
+    boolean isGrowing(List<InSyncReplica> wanted) {
+        var now = isr;
+        return wanted == null
+                ? now.proposed != null && !now.members.containsAll(now.proposed)
+                : wanted.stream().anyMatch(replica -> !now.members.contains(replica.brokerId()));
+    }
+
+    /**
+     * Lets no replica join before all wanted ones have the log up to an offset.
+     *
+     * @return null if no change is left
+     */
+    List<InSyncReplica> withoutEarlyJoins(List<InSyncReplica> wanted, long offset) {
+        if (wanted.stream().map(InSyncReplica::brokerId).allMatch(id -> id == leaderId || logEndOffset(id) >= offset)) {
+            return wanted;
+        }
+        var staying = wanted.stream()
+                .filter(replica -> isr.members.contains(replica.brokerId()))
+                .toList();
+        return staying.size() == isr.members.size() ? null : staying;
+    }
+
+    /** Whether the ISR is that of this partition epoch, and no change is proposed. */
+    boolean isSettledAt(int partitionEpoch) {
+        return isr.partitionEpoch == partitionEpoch && isr.proposed == null;
+    }
+
     void proposed(List<Integer> members) {
         isr = new Isr(isr.members, isr.partitionEpoch, members);
     }

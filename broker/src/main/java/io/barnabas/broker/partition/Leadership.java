@@ -29,9 +29,13 @@ public record Leadership(
         PendingChange pending) {
     public static final Leadership NONE = new Leadership(-1, -1, false, List.of(), List.of(), -1);
 
-    /** @param reassigning whether a reassignment is under way */
-    public record PendingChange(boolean reassigning) {
-        static final PendingChange NONE = new PendingChange(false);
+    /**
+     * @param reassigning whether a reassignment is under way
+     * @param removesLeader whether it will remove the leader's replica
+     * @param handoverRequested whether the controller waits for the leader before it elects another
+     */
+    public record PendingChange(boolean reassigning, boolean removesLeader, boolean handoverRequested) {
+        static final PendingChange NONE = new PendingChange(false, false, false);
     }
 
     /** The leadership of a partition that no mirror knows. */

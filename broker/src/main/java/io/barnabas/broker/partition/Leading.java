@@ -28,9 +28,8 @@ final class Leading {
     private final Replication replication;
     /** Appends that are complete once the high watermark has passed them. */
     private final PendingAppends uncommitted;
-    /** Appends that are complete once they are written on this broker (acks=1). */
-    private final PendingAppends unwritten;
 
+    private final LeaderAcks acks;
     private final PendingDeletions deletions = new PendingDeletions();
     /** Tracks the followers; null unless this broker leads the partition and there are followers. */
     private volatile Followers followers;
@@ -42,7 +41,7 @@ final class Leading {
         this.writing = writing;
         this.replication = replication;
         this.uncommitted = new PendingAppends(partition);
-        this.unwritten = unwritten;
+        this.acks = new LeaderAcks(partition, unwritten);
     }
 
     AppendResult append(
@@ -132,7 +131,11 @@ final class Leading {
     }
 
     private void await(long lastOffset, boolean allInsync, Completion done) {
-        (allInsync || followers == null ? uncommitted : unwritten).add(lastOffset, done);
+        if (allInsync || followers == null) {
+            uncommitted.add(lastOffset, done);
+        } else {
+            acks.add(lastOffset, done);
+        }
         writing.touch();
     }
 
@@ -179,9 +182,10 @@ final class Leading {
         return known.leaderEpoch() == leader.epoch() ? known.inSyncEnd(end) : -1;
     }
 
-    /** Ends the appends that wait for the high watermark. */
+    /** Ends the appends that wait for followers. */
     void failUncommitted(ErrorCode error) {
         uncommitted.failAll(error);
+        acks.failAll(error);
     }
 
     /**
@@ -194,6 +198,7 @@ final class Leading {
         var before = partition.log().view();
         boolean advanced = partition.log().advanceHighWatermark(offset);
         uncommitted.completeBelow(partition.log().view().highWatermark());
+        completeDelayedAcks();
         if (advanced && partition.leadership().mode() == WriteMode.MIRRORED) {
             partition.mirroring().advanceLogStart();
         }
@@ -245,7 +250,7 @@ final class Leading {
         }
         var view = partition.log().view();
         boolean commits = offset > view.highWatermark() && committedOffset(known) > view.highWatermark();
-        if (commits || deletions.exist() || known.mayJoin(follower, view)) {
+        if (commits || acks.areDelayed() || deletions.exist() || known.mayJoin(follower, view)) {
             partition.worker().execute(this::reviewFollowers);
         }
         return ErrorCode.NONE;
@@ -259,20 +264,73 @@ final class Leading {
     void reviewFollowers() {
         var known = followers;
         if (known == null || partition.isOffline()) {
+            acks.delay(false);
+            acks.drained();
             return;
         }
         commit(committedOffset(known), 0, Waiters.ANY_NUMBER);
         completeDeletions();
         var isr = known.wantedIsr(partition.log().view(), partition.minInsyncReplicas());
+        var pending = partition.leadership().pending();
+        // A larger ISR may end the reassignment.
+        acks.delay(pending.handoverRequested() || pending.removesLeader() && known.isGrowing(isr));
+        completeDelayedAcks();
+        if (isr != null && acks.areDelayed()) {
+            isr = known.withoutEarlyJoins(isr, acks.acknowledgedEnd());
+        }
         if (isr != null) {
             LOG.info(
                     "Asking the controller to change the in-sync replicas of {} from {} to {}",
                     partition,
                     known.isr(),
                     isr.stream().map(InSyncReplica::brokerId).toList());
-            known.proposed(isr.stream().map(InSyncReplica::brokerId).toList());
-            replication.changeIsr(partition, partition.leadership().epoch(), known.partitionEpoch(), isr);
+            propose(known, isr);
         }
+        if (acks.areDelayed()
+                && Math.max(partition.log().view().highWatermark(), inSyncEnd()) >= acks.acknowledgedEnd()) {
+            reportDrained(known);
+        }
+    }
+
+    private void propose(Followers known, List<InSyncReplica> isr) {
+        known.proposed(isr.stream().map(InSyncReplica::brokerId).toList());
+        replication.changeIsr(partition, partition.leadership().epoch(), known.partitionEpoch(), isr);
+    }
+
+    /** Tells those who wait for a handover that the ISR has all acknowledged records. */
+    private void reportDrained(Followers known) {
+        acks.drained();
+        var leader = partition.leadership();
+        if (leader.pending().handoverRequested() && known.isSettledAt(leader.partitionEpoch())) {
+            // This proposal stays open until the controller elects or withdraws its request, so it is sent only once.
+            propose(
+                    known,
+                    known.isr().stream()
+                            .map(id -> new InSyncReplica(id, InSyncReplica.ANY_EPOCH))
+                            .toList());
+        }
+    }
+
+    private void completeDelayedAcks() {
+        if (acks.areWaiting()) {
+            var view = partition.log().view();
+            // Unlike the high watermark, acks=1 does not depend on min.insync.replicas.
+            acks.completeBelow(
+                    acks.areDelayed() && followers != null
+                            ? followers.committedOffset(view.logEndOffset(), view.highWatermark(), 1)
+                            : view.logEndOffset());
+        }
+    }
+
+    boolean isHandingOver() {
+        return acks.areDelayed();
+    }
+
+    /** Worker only. See {@link Partitions#handOver}. */
+    CompletableFuture<Void> handOver() {
+        var drained = acks.stop();
+        reviewFollowers();
+        return drained;
     }
 
     void isrAnswered(int leaderEpoch, List<Integer> isr, int partitionEpoch) {
@@ -384,12 +442,14 @@ final class Leading {
                     0,
                     Waiters.ANY_NUMBER);
         } else if (before.local()) {
+            acks.resigned();
             // Lets Partition.commitWritten() end the waiting appends.
             writing.touch();
         }
         completeDeletions();
-        if (before.pending().reassigning()) {
-            // Another replica may have caught up while a change of the ISR waited for the metadata.
+        if (before.pending().reassigning() || next.pending().handoverRequested() || acks.areDelayed()) {
+            // A handover may begin or end, or a replica has caught up while a change of the ISR waited for the
+            // metadata.
             reviewFollowers();
         }
     }

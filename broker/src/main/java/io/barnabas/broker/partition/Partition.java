@@ -239,6 +239,11 @@ public final class Partition {
         return leading.takesCoordinatorRecords();
     }
 
+    /** Whether appends with acks=1 wait for the ISR too, because another broker is about to lead. Any thread. */
+    public boolean isHandingOver() {
+        return leading.isHandingOver();
+    }
+
     /** Worker only. See {@link ProducerLedger#startVerification}. */
     public long startVerification(long producerId, short epoch, int sequence, boolean supportsEpochBump, long nowMs) {
         worker.assertOwner();

@@ -1,9 +1,11 @@
 package io.barnabas.broker.partition;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,6 +50,7 @@ public final class Partitions {
     private final Telemetry telemetry;
     private final Replication replication;
     private volatile Consumer<PartitionLog> ofNewLogs = log -> {};
+    private volatile boolean stopping;
 
     /** For a broker that is alone in its cluster. */
     public Partitions(Workers workers, LogStore logs, Telemetry telemetry) {
@@ -174,6 +177,9 @@ public final class Partitions {
                     order.minInsyncReplicas());
             partition.worker().writesTo(log.directory());
             online.put(name, partition);
+            if (stopping) {
+                partition.leading().handOver();
+            }
             notCreated.remove(name);
             ofNewLogs.accept(log);
             return partition;
@@ -264,6 +270,23 @@ public final class Partitions {
                 partition.worker().execute(partition.leading()::reviewFollowers);
             }
         }
+    }
+
+    /**
+     * Prepares a controlled shutdown: from now on, acks=1 waits for the ISR. The stage completes when the ISRs have all
+     * records that were acknowledged before. Any thread.
+     */
+    public CompletableFuture<Void> handOver() {
+        stopping = true;
+        var awaited = new ArrayList<CompletableFuture<Void>>();
+        for (var partition : online.values()) {
+            var drained = CompletableFuture.supplyAsync(partition.leading()::handOver, partition.worker());
+            // A replica that is added later cannot join the ISR before that task has run.
+            if (partition.leadership().isReplicated()) {
+                awaited.add(drained.thenCompose(stage -> stage));
+            }
+        }
+        return CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new));
     }
 
     /** Changes the configuration of a replica. */

@@ -35,6 +35,10 @@ final class PendingAppends {
         }
     }
 
+    boolean isEmpty() {
+        return appends.isEmpty();
+    }
+
     void failAll(ErrorCode error) {
         while (!appends.isEmpty()) {
             finish(appends.poll(), error);

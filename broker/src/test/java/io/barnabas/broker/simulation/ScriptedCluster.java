@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +26,8 @@ import io.barnabas.protocol.message.DeleteRecordsRequest;
 import io.barnabas.protocol.message.DeleteRecordsResponse;
 import io.barnabas.protocol.message.DeleteTopicsRequest;
 import io.barnabas.protocol.message.DeleteTopicsResponse;
+import io.barnabas.protocol.message.ElectLeadersRequest;
+import io.barnabas.protocol.message.ElectLeadersResponse;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FindCoordinatorRequest;
@@ -58,8 +61,12 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** Starts the nodes 1, 2 and 3. */
     ScriptedCluster(long seed, int minInsyncReplicas) {
+        this(seed, minInsyncReplicas, Map.of());
+    }
+
+    ScriptedCluster(long seed, int minInsyncReplicas, Map<String, String> settings) {
         events = new EventQueue(seed);
-        cluster = new SimulatedCluster(events, 3, false, minInsyncReplicas);
+        cluster = new SimulatedCluster(events, 3, false, minInsyncReplicas, settings);
         await("all nodes serve clients", () -> isServing(1) && isServing(2) && isServing(3));
     }
 
@@ -174,6 +181,19 @@ final class ScriptedCluster implements AutoCloseable {
         if (response.errorCode() != ErrorCode.NONE.code()) {
             throw new AssertionError(response.errorMessage());
         }
+    }
+
+    /** Asks a node for the election of the preferred replica. */
+    CompletableFuture<ErrorCode> electPreferred(int nodeId) {
+        var request = new ElectLeadersRequest().timeoutMs(30_000);
+        request.topicPartitions()
+                .add(new ElectLeadersRequest.TopicPartitions().topic(TOPIC).partitions(List.of(0)));
+        return this.<ElectLeadersResponse>send(nodeId, request, 2)
+                .thenApply(response -> ErrorCode.of(response.replicaElectionResults()
+                        .get(0)
+                        .partitionResult()
+                        .get(0)
+                        .errorCode()));
     }
 
     Uuid topicId() {

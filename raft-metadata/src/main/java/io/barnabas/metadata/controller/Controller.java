@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -100,6 +101,7 @@ public final class Controller implements AutoCloseable {
     private final FeaturesDecider features;
     private final Sessions sessions;
     private final PreferredElections preferred;
+    private final LeaderHandovers handovers;
 
     private final ControllerQueue queue = new ControllerQueue();
     private final Thread thread = new Thread(this::run, "controller");
@@ -163,6 +165,7 @@ public final class Controller implements AutoCloseable {
         var moves = new PartitionMoves(effective, replicaIndex);
         sessions = new Sessions(config.nodeId(), config.sessionTimeoutMs());
         preferred = new PreferredElections(effective, sessions);
+        handovers = new LeaderHandovers(uncommitted, LOG::warn);
         configs = new ConfigsDecider(config.rules(), config.voters());
         topics = new TopicsDecider(config.topicDefaults(), effective, configs, dice, ids);
         partitions = new PartitionsDecider(effective, sessions, dice);
@@ -228,11 +231,15 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<ElectLeadersResponse> electLeaders(ElectLeadersRequest request) {
-        return call(now -> partitions.elect(now, request));
+        return callWithHandover(now -> partitions.elect(now, request));
     }
 
     public CompletionStage<AlterPartitionResponse> alterPartition(AlterPartitionRequest request) {
-        return call(now -> replicas.alter(now, request));
+        return call(now -> {
+            var decision = replicas.alter(now, request);
+            handovers.noteConfirmations(now, decision.response());
+            return decision;
+        });
     }
 
     public CompletionStage<AssignReplicasToDirsResponse> assignReplicasToDirs(AssignReplicasToDirsRequest request) {
@@ -241,7 +248,7 @@ public final class Controller implements AutoCloseable {
 
     public CompletionStage<AlterPartitionReassignmentsResponse> alterPartitionReassignments(
             AlterPartitionReassignmentsRequest request) {
-        return call(now -> reassignments.alter(now, request));
+        return callWithHandover(now -> reassignments.alter(now, request));
     }
 
     /**
@@ -250,7 +257,7 @@ public final class Controller implements AutoCloseable {
      * @param plannedOn the brokers as the plan saw them. If one has gone since, no move is valid
      */
     public CompletionStage<Set<PlannedMove>> move(List<PlannedMove> moves, ClusterImage plannedOn) {
-        return call(now -> plannedMoves.apply(now, moves, plannedOn));
+        return callWithHandover(now -> plannedMoves.apply(now, moves, plannedOn));
     }
 
     public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(
@@ -410,8 +417,22 @@ public final class Controller implements AutoCloseable {
     }
 
     <R> CompletionStage<R> call(Function<MetadataImage, Decision<R>> decider) {
+        return enqueue(stage -> decide(decider, stage));
+    }
+
+    /** For a decision that may replace working leaders. See {@link LeaderHandovers#decide}. */
+    private <R> CompletionStage<R> callWithHandover(Function<MetadataImage, Decision<R>> decider) {
+        return enqueue(stage -> decideWithHandover(decider, stage));
+    }
+
+    private <R> void decideWithHandover(Function<MetadataImage, Decision<R>> decider, CompletableFuture<R> stage) {
+        var outcome = new LeaderHandovers.Outcome<R>(ready -> decide(ready, stage), stage::completeExceptionally);
+        handovers.decide(decider, outcome, clockMs.getAsLong());
+    }
+
+    private <R> CompletionStage<R> enqueue(Consumer<CompletableFuture<R>> call) {
         var stage = new CompletableFuture<R>();
-        if (!queue.offerCall(() -> decide(decider, stage), clockMs.getAsLong())) {
+        if (!queue.offerCall(() -> call.accept(stage), clockMs.getAsLong())) {
             stage.completeExceptionally(new ControllerException(
                     ErrorCode.REQUEST_TIMED_OUT,
                     ControllerQueue.MAX_WAITING_CALLS + " requests are waiting for the controller already."));
@@ -450,6 +471,7 @@ public final class Controller implements AutoCloseable {
     private void decideWaiting() {
         runCalls();
         fenceSilentBrokers();
+        handovers.resume(clockMs.getAsLong());
         electRegularly();
         removeExpiredTokens();
         probe();
@@ -472,7 +494,7 @@ public final class Controller implements AutoCloseable {
         long regularMs = uncommitted.image() == null
                 ? nowMs + 1_000
                 : Math.min(Math.min(nextFencingMs, nextSweepMs), Math.min(nextPreferredMs, nextUncleanMs));
-        return Math.max(1, Math.min(regularMs, probeMs) - nowMs);
+        return Math.max(1, Math.min(regularMs, Math.min(probeMs, handovers.nextDeadlineMs())) - nowMs);
     }
 
     private void begin(long newTerm) {
@@ -501,6 +523,7 @@ public final class Controller implements AutoCloseable {
             uncommitted.add(Decision.of(initialUsers, null));
         }
         uncommitted.add(brokers.electMissingLeaders(image));
+        handovers.withdrawAll();
     }
 
     private <R> void decide(Function<MetadataImage, Decision<R>> decider, CompletableFuture<R> stage) {
@@ -554,13 +577,12 @@ public final class Controller implements AutoCloseable {
             if (!preferred.areUnderWay()) {
                 preferred.begin(uncommitted.image());
             }
-            var elections = preferred.next(uncommitted.image());
-            int count = elections.records().size();
-            if (count > 0) {
-                LOG.info("Elected the preferred replicas of {} partitions as their leaders", count);
-            }
-            uncommitted.add(elections);
-            nextPreferredMs = preferred.areUnderWay() ? nowMs : nowMs + config.preferredElectionMs();
+            // One portion at a time, because writes with acks=1 are slower during a handover.
+            nextPreferredMs = NEVER;
+            var elected = new CompletableFuture<Void>();
+            elected.whenComplete((nothing, failure) ->
+                    nextPreferredMs = preferred.areUnderWay() ? nowMs : nowMs + config.preferredElectionMs());
+            decideWithHandover(preferred.next(uncommitted.image()), elected);
         }
     }
 
@@ -628,6 +650,7 @@ public final class Controller implements AutoCloseable {
 
     /** Drops all uncommitted decisions and fails the calls that wait for them. */
     private void forget(String reason) {
+        handovers.forget(reason);
         var lost = uncommitted.forget();
         if (!lost.isEmpty()) {
             LOG.warn("{} requests to the controller failed: {}", lost.size(), reason);

@@ -3,10 +3,12 @@ package io.barnabas.metadata.controller;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Objects;
+import java.util.function.Function;
 
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.protocol.metadata.PartitionChangeRecord;
 
 /**
  * Returns leadership to the preferred replicas, as far as they can lead. Clients notice each election, so they come in
@@ -40,24 +42,35 @@ final class PreferredElections {
         return left.hasNext();
     }
 
-    /** The next portion. */
-    Decision<Void> next(MetadataImage image) {
-        var elections = Elections.among(image, configs);
-        var records = new ArrayList<ApiMessage>();
-        while (left.hasNext() && records.size() < MOST_AT_A_TIME) {
+    /** Chooses the next portion. Returns its decider, which can be asked again after the leaders have handed over. */
+    Function<MetadataImage, Decision<Void>> next(MetadataImage image) {
+        var portion = new ArrayList<Place>();
+        while (left.hasNext() && portion.size() < MOST_AT_A_TIME) {
             var place = left.next();
-            var topic = image.topics().byId(place.topicId());
-            var partition = topic == null ? null : topic.partition(place.partition());
-            if (partition != null
-                    && partition.leader() != partition.replicas().get(0)
-                    && sessions.preferredHasSpace(image, partition)) {
-                var change = elections.change(
-                        topic, partition, partition.isr(), partition.recovering(), Elections.Kind.PREFERRED);
-                if (change != null) {
-                    records.add(change);
-                }
+            if (elect(image, place) != null) {
+                portion.add(place);
             }
         }
-        return Decision.of(records, null);
+        return now -> {
+            var records = portion.stream()
+                    .map(place -> elect(now, place))
+                    .filter(Objects::nonNull)
+                    .toList();
+            var note = "Elected the preferred replicas of " + records.size() + " partitions as their leaders";
+            return new Decision<>(records, null, records.isEmpty() ? null : note);
+        };
+    }
+
+    /** @return null if nothing changes */
+    private PartitionChangeRecord elect(MetadataImage image, Place place) {
+        var topic = image.topics().byId(place.topicId());
+        var partition = topic == null ? null : topic.partition(place.partition());
+        if (partition == null
+                || partition.leader() == partition.replicas().get(0)
+                || !sessions.preferredHasSpace(image, partition)) {
+            return null;
+        }
+        return Elections.among(image, configs)
+                .change(topic, partition, partition.isr(), partition.recovering(), Elections.Kind.PREFERRED);
     }
 }

@@ -11,6 +11,8 @@ import io.barnabas.protocol.metadata.FeatureLevelRecord;
 public enum BarnabasVersion {
     /** Eras, the token fingerprint and the mirror have records of their own. */
     TYPED_RECORDS(1, "Typed metadata records"),
+    /** The controller asks a leader to hand over before it elects another. */
+    LEADER_HANDOVERS(1, "Handovers of leaders"),
     /** The controller keeps the jobs that move replicas. */
     MOVE_JOBS(1, "Jobs that move replicas");
 

@@ -17,6 +17,7 @@ import io.barnabas.protocol.metadata.BrokerRegistrationChangeRecord;
 import io.barnabas.protocol.metadata.ClearElrRecord;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.FenceBrokerRecord;
+import io.barnabas.protocol.metadata.LeaderHandoverRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.PartitionRecord;
 import io.barnabas.protocol.metadata.RegisterBrokerRecord;
@@ -99,6 +100,8 @@ public final class MetadataChange {
             notePartition(partition.topicId(), partition.partitionId());
         } else if (record instanceof PartitionChangeRecord partition) {
             notePartition(partition.topicId(), partition.partitionId());
+        } else if (record instanceof LeaderHandoverRecord handover) {
+            notePartition(handover.topicId(), handover.partitionId());
         } else if (record instanceof TopicRecord topic) {
             topics.putIfAbsent(topic.topicId(), new BitSet());
         } else if (record instanceof RemoveTopicRecord removal) {

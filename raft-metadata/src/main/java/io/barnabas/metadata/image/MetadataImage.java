@@ -9,6 +9,7 @@ import io.barnabas.protocol.metadata.ClearElrRecord;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.FeatureLevelRecord;
 import io.barnabas.protocol.metadata.FenceBrokerRecord;
+import io.barnabas.protocol.metadata.LeaderHandoverRecord;
 import io.barnabas.protocol.metadata.NoOpRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.PartitionRecord;
@@ -168,6 +169,8 @@ public final class MetadataImage {
             return with(topics.with(partition, cluster));
         } else if (record instanceof PartitionChangeRecord change) {
             return with(topics.with(change));
+        } else if (record instanceof LeaderHandoverRecord handover) {
+            return with(topics.with(handover));
         } else if (record instanceof TopicRecord topic) {
             return with(topics.create(topic.topicId(), topic.name()));
         } else if (record instanceof RemoveTopicRecord removal) {

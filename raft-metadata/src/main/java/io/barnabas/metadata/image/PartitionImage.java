@@ -20,6 +20,7 @@ import io.barnabas.protocol.metadata.PartitionRecord;
  * @param recovering whether the leader was elected uncleanly and has not finished recovering
  * @param leaderEpoch increases with each election
  * @param partitionEpoch increases with each change
+ * @param handoverRequested whether the controller waits for the leader before it elects another. Any change ends this
  */
 public record PartitionImage(
         int partition,
@@ -33,7 +34,8 @@ public record PartitionImage(
         int leader,
         boolean recovering,
         int leaderEpoch,
-        int partitionEpoch) {
+        int partitionEpoch,
+        boolean handoverRequested) {
     public static final int NO_LEADER = -1;
     /** Value in a change record: the leader does not change. */
     public static final int NO_LEADER_CHANGE = -2;
@@ -56,7 +58,8 @@ public record PartitionImage(
                 record.leader(),
                 record.leaderRecoveryState() == RECOVERING,
                 record.leaderEpoch(),
-                record.partitionEpoch());
+                record.partitionEpoch(),
+                false);
     }
 
     public PartitionRecord toRecord(Uuid topicId) {
@@ -99,7 +102,25 @@ public record PartitionImage(
                         ? recovering
                         : change.leaderRecoveryState() == RECOVERING,
                 sameLeader ? leaderEpoch : leaderEpoch + 1,
-                partitionEpoch + 1);
+                partitionEpoch + 1,
+                false);
+    }
+
+    PartitionImage withHandoverRequested() {
+        return new PartitionImage(
+                partition,
+                replicas,
+                directories,
+                isr,
+                elr,
+                lastKnownElr,
+                addingReplicas,
+                removingReplicas,
+                leader,
+                recovering,
+                leaderEpoch,
+                partitionEpoch,
+                true);
     }
 
     PartitionImage withoutElr() {

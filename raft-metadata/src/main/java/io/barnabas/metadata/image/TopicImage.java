@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.LeaderHandoverRecord;
 import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.pcollections.PVector;
@@ -67,7 +68,12 @@ public final class TopicImage {
     Stream<ApiMessage> records() {
         return Stream.concat(
                 Stream.of(new TopicRecord().topicId(id).name(name)),
-                partitions.stream().map(partition -> partition.toRecord(id)));
+                partitions.stream().<ApiMessage>mapMulti((partition, records) -> {
+                    records.accept(partition.toRecord(id));
+                    if (partition.handoverRequested()) {
+                        records.accept(new LeaderHandoverRecord().topicId(id).partitionId(partition.partition()));
+                    }
+                }));
     }
 
     @Override

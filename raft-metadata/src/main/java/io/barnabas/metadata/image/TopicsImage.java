@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Set;
 
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.metadata.LeaderHandoverRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.PartitionRecord;
 import org.pcollections.HashPMap;
@@ -122,12 +123,21 @@ public final class TopicsImage {
 
     TopicsImage with(PartitionChangeRecord change) {
         var topic = existing(change.topicId());
-        var partition = topic.partition(change.partitionId());
+        return with(topic, existing(topic, change.partitionId()).with(change));
+    }
+
+    TopicsImage with(LeaderHandoverRecord handover) {
+        var topic = existing(handover.topicId());
+        return with(topic, existing(topic, handover.partitionId()).withHandoverRequested());
+    }
+
+    private static PartitionImage existing(TopicImage topic, int number) {
+        var partition = topic.partition(number);
         if (partition == null) {
-            throw new MetadataException("Partition " + change.partitionId() + " of topic " + topic.name()
+            throw new MetadataException("Partition " + number + " of topic " + topic.name()
                     + " is changed but does not exist: the metadata log is damaged.");
         }
-        return with(topic, partition.with(change));
+        return partition;
     }
 
     /** @param name the name of the topic; empty for all topics */

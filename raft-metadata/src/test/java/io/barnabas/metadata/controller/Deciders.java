@@ -63,7 +63,7 @@ final class Deciders {
     Decision<Void> electPreferred(MetadataImage image) {
         var elections = new PreferredElections(effective, sessions);
         elections.begin(image);
-        return elections.next(image);
+        return elections.next(image).apply(image);
     }
 
     /** The room on a controller with the default heap. */

@@ -142,7 +142,10 @@ public final class PartitionReconciler {
                         partition.replicas(),
                         partition.isr(),
                         partition.partitionEpoch())
-                .with(new Leadership.PendingChange(partition.isReassigning()));
+                .with(new Leadership.PendingChange(
+                        partition.isReassigning(),
+                        partition.removingReplicas().contains(leader),
+                        partition.handoverRequested()));
     }
 
     /** The controller raises the leader epochs whenever the mode changes, so every partition comes here then. */

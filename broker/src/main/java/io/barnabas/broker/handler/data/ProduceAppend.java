@@ -1,6 +1,7 @@
 package io.barnabas.broker.handler.data;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 import io.barnabas.broker.partition.Completion;
 import io.barnabas.broker.partition.Partition;
@@ -106,6 +107,9 @@ final class ProduceAppend implements Runnable, Completion {
             accept(appended.baseOffset(), appended.appendTimeMs(), appended.logStartOffset());
         } else if (result instanceof AppendResult.Duplicate known) {
             accept(known.baseOffset(), known.appendTimeMs(), known.logStartOffset());
+        }
+        if (!finished && !call.allInsync() && partition.isHandingOver()) {
+            call.limitWait(List.of(this));
         }
     }
 

@@ -38,6 +38,9 @@ final class ProduceCall {
     /** Guarded by {@link #response}. */
     private int recordErrors;
 
+    private Timer timer;
+    private int timeoutMs;
+
     ProduceCall(RequestContext context, short acks, Cluster cluster) {
         this.context = context;
         this.acks = acks;
@@ -64,6 +67,12 @@ final class ProduceCall {
         return part;
     }
 
+    /** Sets the time for {@link #limitWait}. Called before {@link #start}. */
+    void timeout(Timer newTimer, int newTimeoutMs) {
+        timer = newTimer;
+        timeoutMs = newTimeoutMs;
+    }
+
     /** Posts the appends to the workers of their partitions. */
     void start(List<ProduceAppend> appends) {
         if (appends.isEmpty()) {
@@ -80,7 +89,7 @@ final class ProduceCall {
      * Responds with REQUEST_TIMED_OUT if other replicas do not copy the records in time. The records stay in the log,
      * and may still be committed later.
      */
-    void limitWait(List<ProduceAppend> appends, Timer timer, int timeoutMs) {
+    void limitWait(List<ProduceAppend> appends) {
         for (var append : appends) {
             if (append.partition().leadership().isReplicated()) {
                 var deadline = timer.schedule(Math.max(0, timeoutMs), () -> appends.forEach(ProduceAppend::expire));

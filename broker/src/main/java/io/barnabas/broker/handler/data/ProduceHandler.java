@@ -146,9 +146,10 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
                 }
             }
         }
+        call.timeout(transactions.timer(), request.timeoutMs());
         call.start(appends);
         if (call.allInsync()) {
-            call.limitWait(appends, transactions.timer(), request.timeoutMs());
+            call.limitWait(appends);
         }
         return call.answer();
     }
