@@ -8,7 +8,9 @@ import io.barnabas.broker.handler.client.ApiVersionsHandler;
 import io.barnabas.broker.handler.client.Features;
 import io.barnabas.broker.handler.cluster.AddRaftVoterHandler;
 import io.barnabas.broker.handler.cluster.AlterMirrorHandler;
+import io.barnabas.broker.handler.cluster.AlterMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeClusterHandler;
+import io.barnabas.broker.handler.cluster.DescribeMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
 import io.barnabas.broker.handler.cluster.NodeReportHandler;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
@@ -102,6 +104,8 @@ final class BrokerHandlers {
                 clock::nanoTime));
         all.add(mirror.handler());
         all.add(strays);
+        all.add(new AlterMoveJobHandler(forwarding::forward));
+        all.add(new DescribeMoveJobHandler(forwarding::forward));
         all.add(new RestoreTopicHandler(forwarding::forward, config));
         return new HandlerRegistry(all, authorizer);
     }

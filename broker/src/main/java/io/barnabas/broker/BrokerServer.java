@@ -170,7 +170,8 @@ public final class BrokerServer implements AutoCloseable {
                 timer,
                 config.longValue("broker.heartbeat.interval.ms"),
                 readers);
-        diskReporter = parts.add(new DiskReporter(config, lifecycle::epoch, logs, controller, timer, readers));
+        diskReporter = parts.add(
+                new DiskReporter(config, lifecycle::epoch, logs, controller, timer, environment.clock(), readers));
         handlers = BrokerHandlers.forClients(
                 context,
                 logs,
@@ -207,7 +208,8 @@ public final class BrokerServer implements AutoCloseable {
     private MetadataPublisher metadataPublisher(Uuid incarnationId, PositionWriter position) {
         return new MetadataPublisher(List.of(
                 position::apply,
-                new Cordons(nodeConfig, logs, lifecycle::sendHeartbeat)::apply,
+                new Cordons(config.nodeId(), nodeConfig, logs, lifecycle::sendHeartbeat)::apply,
+                replicas.plannedMoves()::apply,
                 new PartitionReconciler(config.nodeId(), incarnationId, partitions(), nodeConfig)::apply,
                 replicas.throttles(),
                 groups.coordinator()::apply,

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import io.barnabas.broker.balance.AutoBalance;
+import io.barnabas.broker.balance.ReplicaMover;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.NodeConfig;
@@ -16,7 +16,9 @@ import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.handler.client.ApiVersionsHandler;
 import io.barnabas.broker.handler.client.Features;
 import io.barnabas.broker.handler.cluster.AlterMirrorHandler;
+import io.barnabas.broker.handler.cluster.AlterMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeControllersHandler;
+import io.barnabas.broker.handler.cluster.DescribeMoveJobHandler;
 import io.barnabas.broker.handler.cluster.DescribeQuorumHandler;
 import io.barnabas.broker.handler.cluster.Observers;
 import io.barnabas.broker.handler.cluster.QuorumDescription;
@@ -71,7 +73,7 @@ final class ControllerHandlers {
     static HandlerRegistry all(
             BrokerConfig config,
             Controller controller,
-            AutoBalance balance,
+            ReplicaMover balance,
             SettingsConfirmation settings,
             Quorum quorum,
             Cluster cluster,
@@ -115,6 +117,9 @@ final class ControllerHandlers {
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
         handlers.add(new BalanceReportHandler(balance::describe, quorum::roll));
+        handlers.add(new AlterMoveJobHandler((context, request) ->
+                controller.alterMoveJob(request, context.principal().text())));
+        handlers.add(new DescribeMoveJobHandler(call(balance::describeJob)));
         handlers.add(new RestoreTopicHandler(call(controller::restoreTopic), config));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));
         handlers.add(new AlterMirrorHandler((context, request) -> controller.alterMirror(

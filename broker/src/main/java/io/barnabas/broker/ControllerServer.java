@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import io.barnabas.broker.admin.ControllerMetrics;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
-import io.barnabas.broker.balance.AutoBalance;
+import io.barnabas.broker.balance.ReplicaMover;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
@@ -143,7 +143,8 @@ final class ControllerServer implements ControlPlane {
         var watches = parts.add(new NodeWatches(
                 config, node, self, new LifelineConnections(threads, peerSettings, security.toBrokers()), timer));
         var balancing = parts.add(new DaemonThreads("auto-balance", 1));
-        var balance = parts.add(new AutoBalance(config, node.controller(), node::lead, balancing, timer, Clock.SYSTEM));
+        var balance =
+                parts.add(new ReplicaMover(config, node.controller(), node::lead, balancing, timer, Clock.SYSTEM));
         balance.registerMetrics(telemetry);
         node.metadata().listen(balance::apply);
         var settings = new SettingsConfirmation(() -> node.metadata().image().index(), timer);

@@ -11,6 +11,7 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.lifecycle.DirectoryAssignments;
 import io.barnabas.broker.controlplane.publisher.Compaction;
+import io.barnabas.broker.controlplane.publisher.PlannedMovesPublisher;
 import io.barnabas.broker.controlplane.publisher.ReplicationQuotas;
 import io.barnabas.broker.handler.data.AlterReplicaLogDirsHandler;
 import io.barnabas.broker.handler.data.ColdReads;
@@ -163,6 +164,10 @@ final class ReplicasPart {
             quotas.apply(change);
             moves.limit(nodeConfig.at(change.after()).longValue("replica.alter.log.dirs.io.max.bytes.per.second"));
         };
+    }
+
+    PlannedMovesPublisher plannedMoves() {
+        return new PlannedMovesPublisher(config.nodeId(), logs, leaderThrottle, replication.throttle());
     }
 
     void configureCompaction(MetadataChange change) {

@@ -3,7 +3,7 @@ package io.barnabas.broker;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.barnabas.broker.balance.AutoBalance;
+import io.barnabas.broker.balance.ReplicaMover;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.Cluster;
@@ -65,7 +65,7 @@ public final class InProcessController {
             BrokerConfig config,
             NodeIdentity identity,
             Controller controller,
-            AutoBalance balance,
+            ReplicaMover balance,
             CommittedMetadata metadata,
             Quorum quorum,
             Timer timer,

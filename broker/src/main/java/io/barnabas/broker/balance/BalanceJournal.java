@@ -6,10 +6,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.metadata.image.MoveCause;
+import io.barnabas.protocol.metadata.MoveJobRecord;
+import io.barnabas.protocol.move.EnumCodes;
+import io.barnabas.protocol.move.MoveJobState;
+import io.barnabas.protocol.wire.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts what the automatic balance does. One thread at a time logs. */
+/** Logs and counts what the mover does. One thread at a time logs. */
 final class BalanceJournal {
     private static final List<String> EVENTS = List.of("begun", "finished", "cancelled", "given_up");
 
@@ -20,15 +25,15 @@ final class BalanceJournal {
     private List<Integer> silent = List.of();
 
     /** Names a counter. The event is one of {@link #EVENTS}. */
-    private record Count(Cause cause, String event) {}
+    private record Count(MoveCause cause, String event) {}
 
     /** Counts from now on. */
     void countIn(Telemetry telemetry) {
-        for (var cause : Cause.values()) {
+        for (var cause : MoveCause.values()) {
             for (var event : EVENTS) {
                 var counter = telemetry.counter(
                         "barnabas_balance_events_total",
-                        "What has happened to automatic moves",
+                        "What has happened to the controller's moves",
                         "cause",
                         cause.label(),
                         "event",
@@ -40,14 +45,15 @@ final class BalanceJournal {
 
     void accepted(Step step) {
         if (step.request().cancels()) {
-            LOG.warn("Automatic balance: cancelled the move of {}. {}", step.partition(), step.reason());
+            LOG.warn("{}: cancelled the move of {}. {}", who(step.move()), step.partition(), step.reason());
             if (step.move() != null) {
-                count(step.move(), "given_up");
+                count(step.move(), step.faultyBroker() < 0 ? "cancelled" : "given_up");
             }
         } else {
             var move = step.move().move();
             LOG.info(
-                    "Automatic balance: moving {} from {} to {}, {} bytes to copy. {}",
+                    "{}: moving {} from {} to {}, {} bytes to copy. {}",
+                    who(step.move()),
                     step.partition(),
                     move.before(),
                     move.after(),
@@ -59,26 +65,38 @@ final class BalanceJournal {
 
     void doubtful(Step step) {
         LOG.info(
-                "Automatic balance: it is not known whether the move of {} was {}. {}",
+                "{}: it is not known whether the move of {} was {}. {}",
+                who(step.move()),
                 step.partition(),
                 step.request().cancels() ? "cancelled" : "begun",
                 step.reason());
     }
 
     void finished(OwnMove move) {
-        LOG.info(
-                "Automatic balance: {} is on {} now",
-                move.partition(),
-                move.move().after());
+        LOG.info("{}: {} is on {} now", who(move), move.partition(), move.move().after());
         count(move, "finished");
     }
 
     void cancelledByOthers(OwnMove move) {
         LOG.info(
-                "Automatic balance: somebody has cancelled or replaced the move of {}. The partition is left alone for"
+                "{}: somebody has cancelled or replaced the move of {}. The partition is left alone for"
                         + " auto.balance.pause.ms",
+                who(move),
                 move.partition());
         count(move, "cancelled");
+    }
+
+    /** The command may be gone, so the log must tell the result of a job. */
+    void stored(ApiMessage record) {
+        if (record instanceof MoveJobRecord job && job.state() == EnumCodes.encode(MoveJobState.ENDED)) {
+            LOG.info("Move job {} has ended after {} moves", job.jobId(), job.movesDone());
+            job.obstacles()
+                    .forEach(each -> LOG.warn("Move job: not possible for {}: {}", each.subject(), each.reason()));
+        }
+    }
+
+    private static String who(OwnMove move) {
+        return move != null && move.cause() == MoveCause.JOB ? "Move job" : "Automatic balance";
     }
 
     /** Logs only what has changed. */

@@ -7,6 +7,7 @@ import java.util.Map;
 
 import io.barnabas.broker.telemetry.Family;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.protocol.TopicPartition;
 
 /** The metrics of reassignments. Only the active controller counts those under way, so a dashboard may add them up. */
@@ -16,11 +17,11 @@ final class BalanceMetrics {
     private BalanceMetrics() {}
 
     /** Returns all families. The image is null on a controller that is not active. */
-    static List<Family> of(MetadataImage image, Status status) {
+    static List<Family> of(MetadataImage image, Status status, int stalledMoves) {
         var moves = Family.gauge("barnabas_balance_moves", "Reassignments under way", "cause");
         var underWay = image == null ? Map.<String, Integer>of() : underWay(image, status);
         var causes = new ArrayList<>(List.of(OTHER));
-        for (var cause : Cause.values()) {
+        for (var cause : MoveCause.AUTOMATIC) {
             causes.add(cause.label());
         }
         causes.forEach(cause -> moves.add(underWay.getOrDefault(cause, 0), cause));
@@ -30,7 +31,11 @@ final class BalanceMetrics {
         }
         var waiting = Family.gauge("barnabas_balance_waiting_moves", "Automatic moves that are planned and not begun")
                 .add(status.waiting());
-        return List.of(moves, states, waiting);
+        var stalled = Family.gauge(
+                        "barnabas_balance_stalled_moves",
+                        "Reassignments that copy nothing, and that the controller cannot give up")
+                .add(stalledMoves);
+        return List.of(moves, states, waiting, stalled);
     }
 
     private static Map<String, Integer> underWay(MetadataImage image, Status status) {

@@ -3,11 +3,13 @@ package io.barnabas.broker.balance;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.barnabas.broker.client.balance.DiskLimits;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MoveCause;
 
 /**
  * The keys {@code auto.balance.*}.
@@ -17,6 +19,7 @@ import io.barnabas.metadata.image.MetadataImage;
  * @param stableMs a broker must be up for so long to get replicas, and a change must be so old to be followed by a plan
  * @param pauseMs for so long, an operator's choice stands, and a relieved disk gets no replicas
  * @param diskPercent a fuller disk is relieved
+ * @param bytesPerSecond the throttle of each broker
  * @param minInsyncReplicas the default of topics
  */
 record BalanceSettings(
@@ -28,6 +31,7 @@ record BalanceSettings(
         int maxMoves,
         int maxAbsentBrokers,
         int diskPercent,
+        long bytesPerSecond,
         int minInsyncReplicas) {
     static final String MIN_INSYNC = "min.insync.replicas";
 
@@ -48,6 +52,7 @@ record BalanceSettings(
                 config.intValue("auto.balance.max.moves"),
                 config.intValue("auto.balance.max.absent.brokers"),
                 config.intValue("auto.balance.disk.percent"),
+                config.longValue("auto.balance.bytes.per.second"),
                 config.intValue(MIN_INSYNC));
     }
 
@@ -63,13 +68,26 @@ record BalanceSettings(
     }
 
     /** Returns how full a move may make a disk. A repair matters more than the gap that keeps replicas at rest. */
-    int fillPercent(Cause cause) {
-        return cause == Cause.REPAIR ? diskPercent : diskPercent - DISK_GAP_PERCENT;
+    int fillPercent(MoveCause cause) {
+        return switch (cause) {
+            case REPAIR -> diskPercent;
+            case DISK, SHARE -> diskPercent - DISK_GAP_PERCENT;
+            case JOB -> DiskLimits.DEFAULT.fillPercent();
+        };
     }
 
     /** Returns how full the target of a move may become before the move is given up. */
-    int giveUpPercent(Cause cause) {
-        return cause == Cause.REPAIR ? Math.min(99, (diskPercent + 100) / 2) : Math.min(99, diskPercent);
+    int giveUpPercent(MoveCause cause) {
+        return switch (cause) {
+            case REPAIR -> Math.min(99, (diskPercent + 100) / 2);
+            case DISK, SHARE -> Math.min(99, diskPercent);
+            case JOB -> DiskLimits.DEFAULT.relievePercent();
+        };
+    }
+
+    /** Returns how long a copy may stand still before its move is given up. */
+    long stallMs() {
+        return Math.max(patienceMs(), CopyProgress.SLOW_MS);
     }
 
     /** Returns how long a repair waits for a target to prove stable, and any move for its target to return. */

@@ -5,38 +5,50 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.DiskUsageRequest.LogDirUsage;
 import io.barnabas.protocol.message.DiskUsageRequest.ReplicaUsage;
 import io.barnabas.protocol.message.DiskUsageRequest.TopicUsage;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.store.LogStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the active controller the free space and the sizes of the replicas of this broker, regularly while {@code
- * auto.balance.enable} is true. There is one report at a time. Any thread; the object guards its state.
+ * Tells the active controller the free space and the sizes of the replicas of this broker, regularly while the
+ * controller may move replicas. There is one report at a time. Any thread; the object guards its state.
  */
 public final class DiskReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReporter.class);
+
+    /** While replicas move, the controller follows their copies. */
+    private static final long BUSY_INTERVAL_MS = 1_000;
 
     private final BrokerConfig config;
     private final LongSupplier brokerEpoch;
     private final LogStore logs;
     private final ControllerChannel controller;
     private final Timer timer;
+    private final Clock clock;
     private final Executor background;
     private BalanceSettings settings;
     private Timer.Deadline next;
     private boolean started;
     private boolean reporting;
+    private boolean isBusy;
+    /** Whether the report under way began before a change that the controller wants to see measured. */
+    private boolean isOutdated;
+
+    private volatile long metadataIndex;
 
     /**
      * Creates a reporter that waits for {@link #start}.
@@ -49,23 +61,29 @@ public final class DiskReporter implements AutoCloseable {
             LogStore logs,
             ControllerChannel controller,
             Timer timer,
+            Clock clock,
             Executor background) {
         this.config = config;
         this.brokerEpoch = brokerEpoch;
         this.logs = logs;
         this.controller = controller;
         this.timer = timer;
+        this.clock = clock;
         this.background = background;
     }
 
-    /** Follows the keys in the metadata. */
+    /** Follows the keys and the moves in the metadata. */
+    @SuppressWarnings("ReferenceEquality") // Most changes keep the object.
     public synchronized void apply(MetadataChange change) {
+        var before = settings;
+        metadataIndex = change.after().index();
+        isBusy = change.after().moves().isBusy();
         if (settings == null || BalanceSettings.mayChangeWith(change)) {
-            var before = settings;
             settings = BalanceSettings.at(config, change.after());
-            if (!settings.equals(before)) {
-                schedule(0);
-            }
+        }
+        if (change.changesMoves() || (settings != before && !settings.equals(before))) {
+            isOutdated = true;
+            schedule(0);
         }
     }
 
@@ -80,7 +98,7 @@ public final class DiskReporter implements AutoCloseable {
             next.cancel();
             next = null;
         }
-        if (started && !reporting && settings != null && settings.enabled()) {
+        if (started && !reporting && settings != null && (settings.enabled() || isBusy)) {
             next = timer.schedule(delayMs, this::reportSoon);
         }
     }
@@ -90,6 +108,7 @@ public final class DiskReporter implements AutoCloseable {
             return;
         }
         reporting = true;
+        isOutdated = false;
         try {
             background.execute(this::report);
         } catch (RejectedExecutionException e) {
@@ -98,7 +117,11 @@ public final class DiskReporter implements AutoCloseable {
     }
 
     private void report() {
-        var request = new DiskUsageRequest().brokerId(config.nodeId()).brokerEpoch(brokerEpoch.getAsLong());
+        var request = new DiskUsageRequest()
+                .brokerId(config.nodeId())
+                .brokerEpoch(brokerEpoch.getAsLong())
+                .metadataIndex(metadataIndex)
+                .measuredMs(TimeUnit.NANOSECONDS.toMillis(clock.nanoTime()));
         for (var directory : logs.directories()) {
             try {
                 if (directory.isOnline()) {
@@ -117,7 +140,7 @@ public final class DiskReporter implements AutoCloseable {
             LOG.debug("The controller has not taken the report about the disks", failure);
         }
         reporting = false;
-        schedule(settings.intervalMs());
+        schedule(isOutdated ? 0 : Math.min(settings.intervalMs(), isBusy ? BUSY_INTERVAL_MS : Long.MAX_VALUE));
     }
 
     private LogDirUsage usage(LogDirectory directory) throws IOException {
@@ -133,6 +156,9 @@ public final class DiskReporter implements AutoCloseable {
         }
         var disk = directory.disk();
         return new LogDirUsage()
+                .directoryId(directory.id().orElse(Uuid.ZERO))
+                .device(disk.device(directory.path()))
+                .cordoned(directory.isCordoned())
                 .freeBytes(directory.reserve().refusesClients() ? 0 : orMost(disk.usableBytes(directory.path())))
                 .totalBytes(orMost(disk.totalBytes(directory.path())))
                 .topics(List.copyOf(topics.values()));

@@ -1,58 +1,56 @@
 package io.barnabas.broker.balance;
 
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
+import io.barnabas.broker.client.balance.DiskSpace;
 import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.DiskUsageRequest.LogDirUsage;
-
-/**
- * What the brokers have last reported about their disks. A broker counts as being as full as its fullest log directory,
- * because the controller does not choose the directory of a new replica.
- */
+/** What the brokers have last reported about their disks. */
 final class Disks {
-    private final Map<Integer, Disk> disks = new HashMap<>();
+    private final Map<Integer, DiskReport> reports = new HashMap<>();
     /** What has been copied to a broker since its last report. */
     private final Map<Integer, Long> arrivedBytes = new HashMap<>();
 
-    /** The space of a broker's fullest directory, and the sizes of the replicas in it and in the others. */
-    private record Disk(
-            long freeBytes, long totalBytes, Map<TopicPartition, Long> inside, Map<TopicPartition, Long> outside) {}
+    /** A log directory. Those with the same device share their space. */
+    record ReportedDirectory(
+            Uuid id, long device, boolean cordoned, DiskSpace space, Map<TopicPartition, Long> sizes) {}
+
+    /** The fullest directory comes first. */
+    private record DiskReport(List<ReportedDirectory> directories, long metadataIndex, long measuredMs) {}
 
     void report(DiskUsageRequest report) {
-        LogDirUsage fullest = null;
-        for (var directory : report.logDirs()) {
-            if (directory.totalBytes() > 0 && (fullest == null || freeShare(directory) < freeShare(fullest))) {
-                fullest = directory;
-            }
-        }
-        if (fullest == null) {
-            return;
-        }
-        long freeBytes = Math.max(0, Math.min(fullest.freeBytes(), fullest.totalBytes()));
-        var disk = new Disk(freeBytes, fullest.totalBytes(), new HashMap<>(), new HashMap<>());
-        for (var directory : report.logDirs()) {
-            var sizes = directory.equals(fullest) ? disk.inside() : disk.outside();
-            for (var topic : directory.topics()) {
-                for (var replica : topic.replicas()) {
-                    sizes.put(new TopicPartition(topic.name(), replica.partition()), Math.max(0, replica.sizeBytes()));
-                }
-            }
-        }
-        disks.put(report.brokerId(), disk);
+        var directories = report.logDirs().stream()
+                .filter(usage -> usage.totalBytes() > 0)
+                .map(Disks::directory)
+                .sorted(Comparator.comparingDouble(
+                        directory -> -directory.space().usedPercent()))
+                .toList();
+        reports.put(report.brokerId(), new DiskReport(directories, report.metadataIndex(), report.measuredMs()));
         arrivedBytes.remove(report.brokerId());
     }
 
-    private static double freeShare(LogDirUsage directory) {
-        return (double) directory.freeBytes() / directory.totalBytes();
+    private static ReportedDirectory directory(LogDirUsage usage) {
+        var sizes = new HashMap<TopicPartition, Long>();
+        for (var topic : usage.topics()) {
+            for (var replica : topic.replicas()) {
+                sizes.put(new TopicPartition(topic.name(), replica.partition()), Math.max(0, replica.sizeBytes()));
+            }
+        }
+        var space = new DiskSpace(Math.max(0, Math.min(usage.freeBytes(), usage.totalBytes())), usage.totalBytes());
+        return new ReportedDirectory(usage.directoryId(), usage.device(), usage.cordoned(), space, sizes);
     }
 
     void keepOnly(Set<Integer> brokers) {
-        disks.keySet().retainAll(brokers);
+        reports.keySet().retainAll(brokers);
         arrivedBytes.keySet().retainAll(brokers);
     }
 
@@ -60,50 +58,68 @@ final class Disks {
         arrivedBytes.merge(broker, bytes, Long::sum);
     }
 
+    long arrivedBytes(int broker) {
+        return arrivedBytes.getOrDefault(broker, 0L);
+    }
+
     boolean isKnown(int broker) {
-        return disks.containsKey(broker);
+        return !directories(broker).isEmpty();
     }
 
-    long totalBytes(int broker) {
-        return isKnown(broker) ? disks.get(broker).totalBytes() : Layout.UNKNOWN;
+    /** Tells whether a broker has measured after it had applied the metadata up to this index. */
+    boolean hasReportedSince(int broker, long metadataIndex) {
+        return reports.containsKey(broker) && reports.get(broker).metadataIndex() >= metadataIndex;
     }
 
-    /** Returns the space that is left when so many more bytes have come. */
-    long freeBytes(int broker, long comingBytes) {
-        return isKnown(broker)
-                ? Math.max(0, disks.get(broker).freeBytes() - arrivedBytes.getOrDefault(broker, 0L) - comingBytes)
-                : Layout.UNKNOWN;
+    /** By the broker's own clock. Precondition: it has reported. */
+    long measuredMs(int broker) {
+        return reports.get(broker).measuredMs();
     }
 
-    /** Returns how full the broker has said that its disk is; 0 if it has not. */
+    /** The fullest comes first. */
+    List<ReportedDirectory> directories(int broker) {
+        return reports.containsKey(broker) ? reports.get(broker).directories() : List.of();
+    }
+
+    Optional<ReportedDirectory> directoryOf(int broker, TopicPartition name) {
+        return directories(broker).stream()
+                .filter(directory -> directory.sizes().containsKey(name))
+                .findFirst();
+    }
+
+    /** Returns how full the broker's fullest disk is; 0 if that is unknown. */
     double percent(int broker) {
-        var disk = disks.get(broker);
-        return disk == null ? 0 : 100.0 * (disk.totalBytes() - disk.freeBytes()) / disk.totalBytes();
+        return isKnown(broker) ? directories(broker).get(0).space().usedPercent() : 0;
     }
 
-    boolean hasRoom(int broker, long comingBytes, int percent) {
-        long totalBytes = totalBytes(broker);
-        return !isKnown(broker) || 100.0 * (totalBytes - freeBytes(broker, comingBytes)) / totalBytes <= percent;
+    /** Returns how full the disk with this replica is; 0 if that is unknown. */
+    double percent(int broker, TopicPartition name) {
+        return directoryOf(broker, name)
+                .map(directory -> directory.space().usedPercent())
+                .orElse(0.0);
     }
 
-    /** Tells whether a replica is in another directory than the broker's fullest. */
-    boolean isElsewhere(int broker, TopicPartition partition) {
-        return isKnown(broker) && disks.get(broker).outside().containsKey(partition);
+    /** Tells whether a replica is on another disk than the broker's fullest. */
+    boolean isElsewhere(int broker, TopicPartition name) {
+        return sizeOn(broker, name) >= 0 && percent(broker, name) < percent(broker);
     }
 
     /** Returns the size of the largest replica, or {@link Layout#UNKNOWN}. */
     long size(TopicPartition name, PartitionImage partition) {
-        long bytes = Layout.UNKNOWN;
-        for (int replica : partition.replicas()) {
-            bytes = Math.max(bytes, sizeOn(replica, name));
-        }
-        return bytes;
+        return partition.replicas().stream()
+                .mapToLong(id -> sizeOn(id, name))
+                .max()
+                .orElse(Layout.UNKNOWN);
     }
 
     long sizeOn(int broker, TopicPartition name) {
-        var disk = disks.get(broker);
-        return disk == null
-                ? Layout.UNKNOWN
-                : disk.inside().getOrDefault(name, disk.outside().getOrDefault(name, Layout.UNKNOWN));
+        return directoryOf(broker, name)
+                .map(directory -> directory.sizes().get(name))
+                .orElse(Layout.UNKNOWN);
+    }
+
+    /** Returns what a broker must still copy of a partition. */
+    long missingOn(int broker, TopicPartition name, PartitionImage partition) {
+        return Math.max(0, size(name, partition) - Math.max(0, sizeOn(broker, name)));
     }
 }

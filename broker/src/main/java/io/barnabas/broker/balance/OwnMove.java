@@ -1,15 +1,16 @@
 package io.barnabas.broker.balance;
 
 import io.barnabas.broker.client.balance.Move;
+import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.protocol.TopicPartition;
 
 /**
- * A move that this controller has planned.
+ * A move that the controller has planned or begun.
  *
  * @param reason a sentence for the log and the page
  */
-record OwnMove(Cause cause, Move move, String reason) {
+record OwnMove(MoveCause cause, Move move, String reason) {
     TopicPartition partition() {
-        return new TopicPartition(move.topic(), move.index());
+        return move.partition();
     }
 }

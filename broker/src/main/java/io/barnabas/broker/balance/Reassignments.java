@@ -2,7 +2,6 @@ package io.barnabas.broker.balance;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,21 +11,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.balance.Move;
+import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.metadata.image.TopicsImage;
 import io.barnabas.protocol.TopicPartition;
 
 /**
- * Follows the reassignments from image to image, and tells this controller's from those of others. The metadata does
- * not say who began one. Those that were under way at first are inherited: they may be anybody's.
+ * Follows the reassignments from image to image, and tells the controller's from those of others. Release 0.3.0 did not
+ * mark its own. So unmarked ones that were under way at first are inherited: they may be anybody's.
  */
 final class Reassignments {
-    private static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-
-    private final SortedMap<TopicPartition, PartitionImage> underWay = new TreeMap<>(ORDER);
-    private final SortedMap<TopicPartition, OwnMove> own = new TreeMap<>(ORDER);
+    private final SortedMap<TopicPartition, PartitionImage> underWay = new TreeMap<>();
+    private final SortedMap<TopicPartition, OwnMove> own = new TreeMap<>();
     private final Set<TopicPartition> inherited = new HashSet<>();
     /** Changes that this controller has asked for since the last image, and that need not have happened. */
     private final Set<TopicPartition> expected = new HashSet<>();
@@ -36,16 +35,8 @@ final class Reassignments {
     private final Set<Integer> holders = new TreeSet<>();
     private TopicsImage topics;
 
-    /** What has happened between two images. */
+    /** The controller's moves that have ended and are still in the metadata, and what else has happened. */
     record News(List<OwnMove> finished, List<OwnMove> cancelled, boolean othersAreAtWork) {}
-
-    static List<Integer> target(PartitionImage partition) {
-        return partition.removingReplicas().isEmpty()
-                ? partition.replicas()
-                : partition.replicas().stream()
-                        .filter(id -> !partition.removingReplicas().contains(id))
-                        .toList();
-    }
 
     static PartitionImage find(TopicsImage topics, TopicPartition name) {
         var topic = topics.byName(name.topic());
@@ -53,25 +44,33 @@ final class Reassignments {
     }
 
     @SuppressWarnings("ReferenceEquality") // Images share what has not changed.
-    News observe(TopicsImage next, long pauseMs, long nowMs) {
+    News observe(MetadataImage image, long pauseMs, long nowMs) {
+        var next = image.topics();
         chosenMs.values().removeIf(ms -> nowMs - ms >= pauseMs);
         cancelledMs.values().removeIf(ms -> nowMs - ms >= pauseMs);
         boolean othersChanged = next != topics && compare(next, nowMs);
         var finished = new ArrayList<OwnMove>();
         var cancelled = new ArrayList<OwnMove>();
-        for (var move : List.copyOf(own.values())) {
-            var name = move.partition();
-            var partition = find(next, name);
-            if (partition == null || !isSameTopic(next, name.topic())) {
-                own.remove(name);
-            } else if (!target(partition).equals(move.move().after())) {
-                own.remove(name);
-                if (!expected.contains(name)) {
-                    cancelledMs.put(name, nowMs);
-                    cancelled.add(move);
-                }
-            } else if (!partition.isReassigning()) {
-                own.remove(name);
+        own.clear();
+        for (var stored : image.moves().all()) {
+            var partition = stored.partitionIn(next);
+            if (partition == null) {
+                continue;
+            }
+            var name = stored.nameIn(next);
+            var move = new OwnMove(
+                    stored.cause(),
+                    new Move(name.topic(), name.partition(), stored.before(), stored.after(), 0, ""),
+                    stored.reason());
+            if (stored.cause() == MoveCause.JOB) {
+                chosenMs.put(name, nowMs);
+            }
+            if (!partition.targetReplicas().equals(stored.after())) {
+                cancelledMs.put(name, nowMs);
+                cancelled.add(move);
+            } else if (partition.isReassigning()) {
+                own.put(name, move);
+            } else {
                 finished.add(move);
             }
         }
@@ -79,15 +78,12 @@ final class Reassignments {
             inherited.addAll(underWay.keySet());
         }
         inherited.retainAll(underWay.keySet());
+        inherited.removeAll(own.keySet());
         expected.clear();
         topics = next;
         boolean othersMove = underWay.entrySet().stream()
-                .anyMatch(move -> !own.containsKey(move.getKey()) && hasLeader(move.getValue()));
+                .anyMatch(move -> !isAutomatic(move.getKey()) && hasLeader(move.getValue()));
         return new News(finished, cancelled, othersChanged || othersMove || !cancelled.isEmpty());
-    }
-
-    private boolean isSameTopic(TopicsImage next, String name) {
-        return topics.byId(next.byName(name).id()) != null;
     }
 
     /** Returns whether somebody else has changed the replicas of a partition. */
@@ -108,22 +104,22 @@ final class Reassignments {
                     underWay.put(new TopicPartition(topic.name(), partition.partition()), partition);
                 }
                 var was = earlier == null || earlier == topic ? null : earlier.partition(partition.partition());
-                if (was != null && !target(was).equals(target(partition))) {
-                    othersChanged |= changed(new TopicPartition(topic.name(), was.partition()), was, partition, nowMs);
+                if (was != null && !was.targetReplicas().equals(partition.targetReplicas())) {
+                    othersChanged |= changed(new TopicPartition(topic.name(), was.partition()), was, nowMs);
                 }
             }
         }
         return othersChanged;
     }
 
-    private boolean changed(TopicPartition name, PartitionImage was, PartitionImage now, long nowMs) {
-        var move = own.get(name);
+    private boolean changed(TopicPartition name, PartitionImage was, long nowMs) {
         inherited.remove(name);
-        if (expected.contains(name) || (move != null && move.move().after().equals(target(now)))) {
+        if (expected.contains(name)) {
             return false;
         }
         chosenMs.put(name, nowMs);
-        if (was.isReassigning()) {
+        // Cancelling a job says nothing against a repair.
+        if (was.isReassigning() && (isAutomatic(name) || !own.containsKey(name))) {
             cancelledMs.put(name, nowMs);
         }
         return true;
@@ -133,8 +129,16 @@ final class Reassignments {
         return partition.leader() != PartitionImage.NO_LEADER;
     }
 
-    void began(OwnMove move) {
-        own.put(move.partition(), move);
+    private boolean isAutomatic(TopicPartition name) {
+        return own.containsKey(name) && own.get(name).cause() != MoveCause.JOB;
+    }
+
+    /** All that are under way. */
+    List<Move> moves() {
+        var moves = new ArrayList<Move>();
+        underWay.forEach((name, partition) -> moves.add(
+                new Move(name.topic(), name.partition(), partition.oldReplicas(), partition.targetReplicas(), 0, "")));
+        return moves;
     }
 
     /** Keeps the next image of this partition from being taken for the work of an operator. */
@@ -143,8 +147,8 @@ final class Reassignments {
     }
 
     /** Tells whether an operator's choice forbids a move for now. Only a cancellation delays an urgent one. */
-    boolean isLeftAlone(TopicPartition name, Cause cause) {
-        return cancelledMs.containsKey(name) || (cause == Cause.SHARE && chosenMs.containsKey(name));
+    boolean isLeftAlone(TopicPartition name, MoveCause cause) {
+        return cancelledMs.containsKey(name) || (cause == MoveCause.SHARE && chosenMs.containsKey(name));
     }
 
     SortedMap<TopicPartition, PartitionImage> underWay() {
@@ -155,7 +159,7 @@ final class Reassignments {
         return own.values();
     }
 
-    /** Returns this controller's move of a partition; null if it has none. */
+    /** Returns the controller's move of a partition; null if it has none. */
     OwnMove own(TopicPartition name) {
         return own.get(name);
     }
@@ -164,12 +168,12 @@ final class Reassignments {
         return inherited.contains(name);
     }
 
-    /** Counts the moves that copy and may be automatic. One without a leader may never end, so it takes no place. */
-    int copying() {
-        return (int) underWay.entrySet().stream()
-                .filter(move -> own.containsKey(move.getKey()) || inherited.contains(move.getKey()))
-                .filter(move -> hasLeader(move.getValue()))
-                .count();
+    /** The moves that copy and may be automatic. One without a leader may never end, so it takes no place. */
+    List<Move> copying() {
+        return moves().stream()
+                .filter(move -> isAutomatic(move.partition()) || inherited.contains(move.partition()))
+                .filter(move -> hasLeader(underWay.get(move.partition())))
+                .toList();
     }
 
     /** Returns the brokers that have replicas, registered or not. One that is being added does not count yet. */

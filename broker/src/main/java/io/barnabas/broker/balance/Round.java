@@ -2,6 +2,7 @@ package io.barnabas.broker.balance;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -16,86 +17,103 @@ import io.barnabas.broker.client.balance.Move;
 import io.barnabas.broker.client.balance.PartitionState;
 import io.barnabas.broker.client.balance.Plan;
 import io.barnabas.broker.client.balance.Planner;
+import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.protocol.TopicPartition;
 
 /**
  * One plan for one cause, whose moves begin a few at a time. It is valid while the same brokers give and take.
  *
  * @param waiting the moves that have not begun
+ * @param occupied the partitions that a repair can move once their other move is cancelled
  * @param obstacle a sentence about what the plan leaves undone; null if there is nothing to say
  */
 record Round(
-        Cause cause,
+        MoveCause cause,
         List<Integer> sources,
         Set<Integer> targets,
         long plannedMs,
         Deque<OwnMove> waiting,
+        List<TopicPartition> occupied,
         String obstacle) {
 
-    static Round plan(Cause cause, Situation now) {
+    static Round plan(MoveCause cause, Situation now) {
         var sources = now.sources(cause);
         var layout = layout(cause, sources, now);
         var settings = now.settings();
-        var limits = new DiskLimits(settings.fillPercent(cause), cause == Cause.DISK ? settings.diskPercent() : 100);
-        var plan = cause == Cause.SHARE ? Planner.balance(layout, limits) : Planner.repair(layout, limits);
+        var limits =
+                new DiskLimits(settings.fillPercent(cause), cause == MoveCause.DISK ? settings.diskPercent() : 100);
+        var plan = cause == MoveCause.SHARE ? Planner.balance(layout, limits) : Planner.repair(layout, limits);
         var moves = plan.moves().stream()
                 .map(move -> new OwnMove(cause, move, reason(cause, move, sources, now)))
                 .filter(now::allows)
                 // The partitions with the fewest copies are in the greatest danger.
-                .sorted(Comparator.comparingInt(move -> cause == Cause.REPAIR
+                .sorted(Comparator.comparingInt(move -> cause == MoveCause.REPAIR
                         ? now.partition(move.partition()).isr().size()
                         : 0))
                 .toList();
-        if (cause == Cause.SHARE && !evensOut(plan, moves)) {
+        if (cause == MoveCause.SHARE && !evensOut(plan, moves)) {
             moves = List.of();
         }
-        var obstacle = cause == Cause.SHARE ? null : obstacle(plan);
-        return new Round(cause, sources, now.targets(cause), now.nowMs(), new ArrayDeque<>(moves), obstacle);
+        var occupied = plan.moves().stream()
+                .map(Move::partition)
+                .filter(name -> isInTheWay(name, sources, now))
+                .toList();
+        var obstacle = cause == MoveCause.SHARE ? null : obstacle(plan);
+        return new Round(cause, sources, now.targets(cause), now.nowMs(), new ArrayDeque<>(moves), occupied, obstacle);
     }
 
     boolean fits(Situation now) {
         // A disk is relieved well below the limit at which that began, so its round goes on when it is below the limit.
-        boolean sameSources = cause == Cause.DISK
+        boolean sameSources = cause == MoveCause.DISK
                 ? sources.containsAll(now.sources(cause)) && sources.stream().allMatch(now::isUp)
                 : sources.equals(now.sources(cause));
         return sameSources && targets.equals(now.targets(cause));
     }
 
-    private static Layout layout(Cause cause, List<Integer> sources, Situation now) {
-        var disks = now.disks();
-        var coming = now.comingBytes();
+    private static Layout layout(MoveCause cause, List<Integer> sources, Situation now) {
+        var room = new DiskRoom(now);
         var brokers = new ArrayList<BrokerState>();
         for (int id : now.brokers()) {
             var broker = now.image().cluster().broker(id);
+            boolean isRelieved = cause == MoveCause.DISK && sources.contains(id);
+            var space = isRelieved ? now.disks().directories(id).get(0).space() : room.allDisks(id);
             brokers.add(new BrokerState(
                     id,
                     broker == null ? null : broker.rack(),
-                    now.isTrusted(id, cause) || (cause == Cause.DISK && sources.contains(id)),
-                    broker != null && !broker.takesReplicas(),
-                    cause == Cause.REPAIR && sources.contains(id),
-                    disks.freeBytes(id, sources.contains(id) ? 0 : coming.getOrDefault(id, 0L)),
-                    disks.totalBytes(id)));
+                    now.isTrusted(id, cause) || isRelieved,
+                    broker != null && !now.takesReplicas(id),
+                    cause == MoveCause.REPAIR && sources.contains(id),
+                    space.freeBytes(),
+                    space.totalBytes(),
+                    room.openDisks(id)));
         }
-        var partitions = new ArrayList<PartitionState>();
-        for (var topic : now.image().topics().all()) {
-            for (var partition : topic.partitions()) {
-                var name = new TopicPartition(topic.name(), partition.partition());
-                if (cause != Cause.DISK || canRelieve(name, sources, now)) {
-                    partitions.add(new PartitionState(
-                            topic.name(),
-                            partition.partition(),
-                            Reassignments.target(partition),
-                            partition.isr(),
-                            disks.size(name, partition)));
-                }
-            }
+        var partitions = now.partitions(name -> cause != MoveCause.DISK || canRelieve(name, sources, now));
+        if (cause == MoveCause.REPAIR) {
+            partitions.replaceAll(each -> isInTheWay(each.id(), sources, now)
+                    ? new PartitionState(
+                            each.topic(),
+                            each.index(),
+                            now.partition(each.id()).oldReplicas(),
+                            each.inSync(),
+                            each.bytes())
+                    : each);
         }
         return new Layout(brokers, partitions);
     }
 
+    /** Tells whether a less urgent move of the controller keeps a replica on one of these brokers. */
+    private static boolean isInTheWay(TopicPartition name, List<Integer> gone, Situation now) {
+        var own = now.reassignments().own(name);
+        return own != null
+                && own.cause() != MoveCause.REPAIR
+                && !Collections.disjoint(own.move().after(), gone)
+                && Collections.disjoint(own.move().removed(), gone)
+                && !now.reassignments().isLeftAlone(name, MoveCause.REPAIR);
+    }
+
     /** The planner must not count on a replica that may not move, or that is on another disk of its broker. */
     private static boolean canRelieve(TopicPartition name, List<Integer> sources, Situation now) {
-        return !now.reassignments().isLeftAlone(name, Cause.DISK)
+        return !now.reassignments().isLeftAlone(name, MoveCause.DISK)
                 && sources.stream().noneMatch(id -> now.disks().isElsewhere(id, name));
     }
 
@@ -128,12 +146,12 @@ record Round(
         return growth;
     }
 
-    private static String reason(Cause cause, Move move, List<Integer> sources, Situation now) {
+    private static String reason(MoveCause cause, Move move, List<Integer> sources, Situation now) {
         int from = move.removed().stream().filter(sources::contains).findFirst().orElse(-1);
         if (from < 0) {
             return move.reason();
         }
-        return cause == Cause.REPAIR
+        return cause == MoveCause.REPAIR
                 ? "Broker " + from + " has been away for longer than auto.balance.absent.ms."
                 : "A disk of broker " + from + " is " + Math.round(now.disks().percent(from)) + " % full.";
     }

@@ -1,23 +1,31 @@
 package io.barnabas.broker.balance;
 
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
+import io.barnabas.broker.client.balance.Move;
+import io.barnabas.broker.client.balance.PartitionState;
+import io.barnabas.metadata.controller.PlannedMove;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.PartitionImage;
+import io.barnabas.metadata.image.ReplicaMove;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.Uuid;
 
 /**
  * All that the rules know at one moment, and what follows from it for single brokers and moves.
  *
  * @param brokers those that are registered or have replicas
- * @param spared brokers whose disks were too full a short time ago
- * @param overflowed those whose disks were so full that not even a repair goes there
+ * @param spared brokers whose disks were too full, or whose copies stalled, a short time ago
+ * @param overflowed those to which not even a repair goes for these reasons
  */
 record Situation(
         MetadataImage image,
@@ -65,38 +73,108 @@ record Situation(
     }
 
     /** Tells whether a broker's past allows moves to it. Cordons and free space are other questions. */
-    boolean isTrusted(int id, Cause cause) {
-        return cause == Cause.REPAIR
+    boolean isTrusted(int id, MoveCause cause) {
+        return cause == MoveCause.REPAIR
                 ? presence.isUpFor(id, settings.patienceMs(), nowMs)
                         && (disks.isKnown(id) || isSilent(id))
                         && !overflowed.contains(id)
                 : isStable(id) && !spared.contains(id);
     }
 
-    Set<Integer> targets(Cause cause) {
-        return new TreeSet<>(
-                brokers(id -> isTrusted(id, cause) && image.cluster().broker(id).takesReplicas()));
+    Set<Integer> targets(MoveCause cause) {
+        return new TreeSet<>(brokers(id -> isTrusted(id, cause) && takesReplicas(id)));
+    }
+
+    /** A broker tells the controller of a cordon only a moment later, and not at every metadata.version. */
+    boolean takesReplicas(int id) {
+        var broker = image.cluster().broker(id);
+        return broker != null
+                && broker.takesReplicas()
+                && !image.moves().job().cordonedBrokers().contains(id)
+                && !(disks.isKnown(id) && disks.directories(id).stream().allMatch(Disks.ReportedDirectory::cordoned));
     }
 
     /** Returns the brokers that must lose replicas. */
-    List<Integer> sources(Cause cause) {
+    List<Integer> sources(MoveCause cause) {
         return switch (cause) {
             case REPAIR -> brokers(id -> isMissed(id) && isGone(id));
             case DISK -> brokers(this::isFilling);
-            case SHARE -> List.of();
+            case SHARE, JOB -> List.of();
         };
     }
 
-    /** Returns what the reassignments under way still copy to each broker. */
-    Map<Integer, Long> comingBytes() {
-        var coming = new HashMap<Integer, Long>();
-        reassignments.underWay().forEach((name, partition) -> {
-            for (int id : partition.addingReplicas()) {
-                long missing = disks.size(name, partition) - Math.max(0, disks.sizeOn(id, name));
-                coming.merge(id, Math.max(0, missing), Long::sum);
+    /** Returns some partitions as the planner sees them. */
+    List<PartitionState> partitions(Predicate<TopicPartition> which) {
+        var partitions = new ArrayList<PartitionState>();
+        for (var topic : image.topics().all()) {
+            for (var partition : topic.partitions()) {
+                var name = new TopicPartition(topic.name(), partition.partition());
+                if (which.test(name)) {
+                    partitions.add(new PartitionState(
+                            topic.name(),
+                            partition.partition(),
+                            partition.targetReplicas(),
+                            partition.isr(),
+                            disks.size(name, partition)));
+                }
             }
-        });
-        return coming;
+        }
+        return partitions;
+    }
+
+    /** Returns null if the controller is not moving this partition, which must exist. */
+    ReplicaMove stored(TopicPartition name) {
+        return image.moves().of(topicId(name), name.partition());
+    }
+
+    private Uuid topicId(TopicPartition name) {
+        return image.topics().byName(name.topic()).id();
+    }
+
+    /** The rate that some of the controller's moves share; 0 if there are none. */
+    long throttle(List<Move> own) {
+        return own.stream()
+                .mapToLong(move -> stored(move.partition()).bytesPerSecond())
+                .max()
+                .orElse(0);
+    }
+
+    long wantedRate(boolean ofJob) {
+        return ofJob ? image.moves().job().bytesPerSecond() : settings.bytesPerSecond();
+    }
+
+    /** The plan may be hours old, so the free space is checked again. Returns nothing if it is too small. */
+    Optional<Step> begin(OwnMove own, DiskRoom room) {
+        var name = own.partition();
+        return room.reserve(own.move(), settings.fillPercent(own.cause()))
+                .map(directories -> new ReplicaMove(
+                        topicId(name),
+                        name.partition(),
+                        own.cause(),
+                        own.move().before(),
+                        own.move().after(),
+                        directories,
+                        wantedRate(own.cause() == MoveCause.JOB),
+                        own.reason()))
+                .map(move -> new Step(name, request(name, move), own, own.reason(), -1));
+    }
+
+    /** Returns nothing if the cancellation would take away all complete copies that are at hand. */
+    Optional<Step> cancel(TopicPartition name, String reason, int faultyBroker) {
+        var partition = partition(name);
+        return partition.oldReplicas().stream()
+                        .anyMatch(id -> isUp(id) && partition.isr().contains(id))
+                ? Optional.of(new Step(name, request(name, null), reassignments.own(name), reason, faultyBroker))
+                : Optional.empty();
+    }
+
+    private PlannedMove request(TopicPartition name, ReplicaMove begins) {
+        return new PlannedMove(topicId(name), name.partition(), partition(name).partitionEpoch(), begins);
+    }
+
+    int minInsyncReplicas(String topic) {
+        var own = image.configs().of(ResourceType.TOPIC, topic).get(BalanceSettings.MIN_INSYNC);
+        return own == null ? settings.minInsyncReplicas() : Integer.parseInt(own.trim());
     }
 
     PartitionImage partition(TopicPartition name) {
@@ -111,18 +189,18 @@ record Situation(
                 && partition.replicas().equals(move.move().before())
                 && isUp(partition.leader())
                 && !reassignments.isLeftAlone(move.partition(), move.cause())
-                && (move.cause() != Cause.SHARE || partition.isr().containsAll(partition.replicas()))
-                && (move.cause() == Cause.REPAIR || !stopsWrites(move));
+                && (move.cause() != MoveCause.SHARE || partition.isr().containsAll(partition.replicas()))
+                && (move.cause() == MoveCause.REPAIR || !stopsWrites(move));
     }
 
     /**
-     * A partition with fewer replicas than min.insync.replicas takes writes while all are in sync. The replica that a
-     * move adds counts too, so writes with acks=all would fail until it has caught up.
+     * A partition with fewer replicas than min.insync.replicas takes writes while all are in sync. For release 0.3.0,
+     * the replica that a move adds counts too, so writes with acks=all would fail until it has caught up.
      */
     private boolean stopsWrites(OwnMove own) {
         var move = own.move();
-        var ofTopic = image.configs().of(ResourceType.TOPIC, move.topic()).get(BalanceSettings.MIN_INSYNC);
-        int minimum = ofTopic == null ? settings.minInsyncReplicas() : Integer.parseInt(ofTopic.trim());
-        return !move.onlyReorders() && minimum > move.before().size();
+        return !BarnabasVersion.MOVES_BELOW_MIN_ISR.isEnabled(image)
+                && !move.onlyReorders()
+                && minInsyncReplicas(move.topic()) > move.before().size();
     }
 }

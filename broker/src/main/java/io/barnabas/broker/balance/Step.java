@@ -8,5 +8,6 @@ import io.barnabas.protocol.TopicPartition;
  *
  * @param move the move that begins or is cancelled; null if another's move is cancelled
  * @param reason a sentence
+ * @param faultyBroker the target that is the reason for a cancellation, or -1
  */
-record Step(TopicPartition partition, PlannedMove request, OwnMove move, String reason) {}
+record Step(TopicPartition partition, PlannedMove request, OwnMove move, String reason, int faultyBroker) {}

@@ -21,6 +21,7 @@ public final class EffectiveKeys {
             "allow.unenforced.security.settings",
             "authorizer.class.name",
             "auto.balance.absent.ms",
+            "auto.balance.bytes.per.second",
             "auto.balance.disk.percent",
             "auto.balance.enable",
             "auto.balance.interval.ms",

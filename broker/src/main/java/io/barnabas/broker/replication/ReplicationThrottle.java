@@ -3,41 +3,47 @@ package io.barnabas.broker.replication;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.runtime.Clock;
 
 /**
  * Limits how fast this broker copies partitions from leaders, or how fast followers copy from it (KIP-73). It only
- * applies to the partitions that an administrator has configured as throttled, usually for a reassignment. Callers must
- * not delay replicas that are in sync, because producers wait for them. Thread-safe.
+ * applies to the partitions that an administrator has configured as throttled, or that the controller moves. Callers
+ * must not delay replicas that are in sync, because producers wait for them. Thread-safe.
  */
 public final class ReplicationThrottle {
     /** Stands for all partitions of a topic. */
     public static final int ALL = -1;
 
-    private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
-    /** The longest pause. It lets every replica make progress, however low the rate is. */
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private final RatePacer configured;
+    /** A slow job must not delay a repair, so each has its own rate. */
+    private final RatePacer ofJob;
 
-    private final Clock clock;
+    private final RatePacer automatic;
     private volatile Map<String, Set<Integer>> listed = Map.of();
-    private long bytesPerSecond = Long.MAX_VALUE;
-    /** Throttled replicas must pause until this time, so that the bytes counted so far do not exceed the rate. */
-    private long freeFromNanos;
+    private volatile Map<TopicPartition, RatePacer> moving = Map.of();
 
     public ReplicationThrottle(Clock clock) {
-        this.clock = clock;
-        this.freeFromNanos = clock.nanoTime();
+        configured = new RatePacer(clock);
+        ofJob = new RatePacer(clock);
+        automatic = new RatePacer(clock);
     }
 
     /** Sets the rate. Bytes that were copied before do not count towards a new rate. */
-    public synchronized void limit(long newBytesPerSecond) {
-        if (newBytesPerSecond != bytesPerSecond) {
-            bytesPerSecond = newBytesPerSecond;
-            freeFromNanos = clock.nanoTime();
-        }
+    public void limit(long newBytesPerSecond) {
+        configured.limit(newBytesPerSecond);
+    }
+
+    /** Sets the partitions that the controller moves. Those of each kind share the highest of their rates. */
+    public void throttleMoves(Map<TopicPartition, Long> ratesOfJob, Map<TopicPartition, Long> automaticRates) {
+        var next = new HashMap<TopicPartition, RatePacer>();
+        Map.of(ofJob, ratesOfJob, automatic, automaticRates).forEach((pacer, rates) -> {
+            rates.values().stream().max(Long::compare).ifPresent(pacer::limit);
+            rates.keySet().forEach(partition -> next.put(partition, pacer));
+        });
+        moving = Map.copyOf(next);
     }
 
     /** Sets the throttled partitions of a topic; {@link #ALL} stands for all of them. */
@@ -51,34 +57,44 @@ public final class ReplicationThrottle {
         listed = Map.copyOf(next);
     }
 
-    /** Whether an administrator has configured this partition as throttled. */
+    /** Whether this partition is throttled. */
     public boolean isListed(TopicPartition partition) {
+        return isConfigured(partition) || moving.containsKey(partition);
+    }
+
+    private boolean isConfigured(TopicPartition partition) {
         var partitions = listed.get(partition.topic());
         return partitions != null && (partitions.contains(ALL) || partitions.contains(partition.partition()));
     }
 
     /** Whether replicas of this partition must pause now, unless they are in sync. */
     public boolean delays(TopicPartition partition) {
-        return isListed(partition) && pauseMs() > 0;
+        return pauseMs(partition) > 0;
     }
 
     /** Counts the copied bytes of a partition, if it is throttled. */
     public void count(TopicPartition partition, int bytes) {
-        if (bytes > 0 && isListed(partition)) {
-            count(bytes);
+        if (bytes > 0 && isConfigured(partition)) {
+            configured.count(bytes);
+        }
+        var ofMove = bytes > 0 ? moving.get(partition) : null;
+        if (ofMove != null) {
+            ofMove.count(bytes);
         }
     }
 
-    private synchronized void count(int bytes) {
-        long nowNanos = clock.nanoTime();
-        double costNanos = bytes / (double) bytesPerSecond * NANOS_PER_SECOND;
-        long pauseNanos = Math.max(0, freeFromNanos - nowNanos) + (long) Math.min(costNanos, LONGEST_PAUSE_NANOS);
-        freeFromNanos = nowNanos + Math.min(pauseNanos, LONGEST_PAUSE_NANOS);
+    /** The rest of a partition's pause in ms; 0 if there is none. */
+    public long pauseMs(TopicPartition partition) {
+        var ofMove = moving.get(partition);
+        return Math.max(ofMove == null ? 0 : ofMove.pauseMs(), isConfigured(partition) ? configured.pauseMs() : 0);
     }
 
-    /** The rest of the current pause in ms; 0 if there is none. */
-    public synchronized long pauseMs() {
-        long pauseNanos = freeFromNanos - clock.nanoTime();
-        return pauseNanos <= 0 ? 0 : 1 + TimeUnit.NANOSECONDS.toMillis(pauseNanos);
+    /** The rest of the pause that ends first, in ms; 0 if there is none. */
+    public long pauseMs() {
+        return Stream.of(configured, ofJob, automatic)
+                .mapToLong(RatePacer::pauseMs)
+                .filter(ms -> ms > 0)
+                .min()
+                .orElse(0);
     }
 }

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Random;
 
 import io.barnabas.broker.balance.Status.State;
-import io.barnabas.broker.client.MoveNotes;
+import io.barnabas.metadata.controller.LegacyMoveNote;
+import io.barnabas.metadata.image.BarnabasVersion;
+import io.barnabas.metadata.image.MoveCause;
+import io.barnabas.metadata.image.ReplicaMove;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.balance.BalanceWorld.ABSENT_S;
@@ -12,6 +15,7 @@ import static io.barnabas.broker.balance.BalanceWorld.MAX_MOVES;
 import static io.barnabas.broker.balance.BalanceWorld.PAUSE_S;
 import static io.barnabas.broker.balance.BalanceWorld.STABLE_S;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BalanceRulesTest {
@@ -284,7 +288,7 @@ class BalanceRulesTest {
         var world = settled(4, 12, 2);
         world.stop(4);
         for (int second = 1; second < 2 * ABSENT_S; second++) {
-            world.set(MoveNotes.NOTE, "at " + second);
+            world.set(LegacyMoveNote.KEY, "at " + second);
             assertNoMoves(world, 1);
         }
         world.pass(10);
@@ -294,7 +298,7 @@ class BalanceRulesTest {
     @Test
     void anAbandonedNoteIsIgnored() {
         var world = settled(3, 12, 2);
-        world.set(MoveNotes.NOTE, "left behind");
+        world.set(LegacyMoveNote.KEY, "left behind");
         world.start(4);
         assertNoMoves(world, (int) (BalanceRules.NOTE_MS / 1_000));
         world.pass(5 * STABLE_S);
@@ -322,7 +326,7 @@ class BalanceRulesTest {
     void aNewControllerGivesUpAMoveThatCannotEnd() {
         var world = filling();
         world.stop(4);
-        world.replaceController();
+        world.replaceControllerOfEarlierRelease();
         world.pass(ABSENT_S);
         assertEquals(List.of(), world.givenUp);
         world.pass(1);
@@ -333,9 +337,9 @@ class BalanceRulesTest {
     void aCommandDoesNotWaitForEverForAnInheritedMove() {
         var world = filling();
         world.stop(4);
-        world.replaceController();
+        world.replaceControllerOfEarlierRelease();
         for (int second = 0; second <= ABSENT_S; second++) {
-            world.set(MoveNotes.NOTE, "at " + second);
+            world.set(LegacyMoveNote.KEY, "at " + second);
             world.pass(1);
         }
         assertEquals(List.of(), world.moving());
@@ -350,6 +354,72 @@ class BalanceRulesTest {
         world.setForTopic("min.insync.replicas", "1");
         world.pass(5 * STABLE_S);
         assertEquals(2, world.replicasOn(3));
+    }
+
+    @Test
+    void aPartitionBelowItsMinimumMovesOnceAllBrokersAreUpgraded() {
+        var world = settled(2, 6, 1);
+        world.setForTopic("min.insync.replicas", "2");
+        world.apply(BarnabasVersion.latestRecord());
+        world.start(3);
+        world.pass(5 * STABLE_S);
+        assertEquals(2, world.replicasOn(3));
+    }
+
+    @Test
+    void aNewControllerKnowsTheMovesOfTheLastOne() {
+        var world = filling();
+        world.replaceController();
+        world.pass(1);
+        assertEquals(MAX_MOVES, world.status().moves().size());
+        world.moves().all().forEach(move -> assertEquals(BalanceWorld.RATE, move.bytesPerSecond()));
+    }
+
+    @Test
+    void aRepairTakesThePlacesOfOtherMoves() {
+        var world = filling();
+        world.stop(3);
+        world.pass(ABSENT_S + 5);
+        assertEquals(
+                List.of(MoveCause.REPAIR, MoveCause.REPAIR),
+                world.moves().all().stream().map(ReplicaMove::cause).toList());
+        assertEquals("A repair comes first.", world.givenUp.get(0).reason());
+    }
+
+    @Test
+    void aMoveThatCopiesNothingIsGivenUpAndReported() {
+        var world = filling();
+        world.cutOff.add(4);
+        world.pass(CopyProgress.SLOW_MS / 1_000 + 3);
+        assertEquals(0, world.replicasOn(4));
+        assertTrue(world.givenUp.get(0).reason().contains("broker 4, has copied nothing for 30 s"));
+        world.copies = true;
+        world.cutOff.clear();
+        world.pass(PAUSE_S / 2);
+        assertEquals(State.BLOCKED, world.status().state());
+        world.pass(PAUSE_S);
+        assertEquals(6, world.replicasOn(4));
+    }
+
+    @Test
+    void aRepairGoesAroundABrokerThatCopiesNothing() {
+        var world = settled(4, 12, 2);
+        world.cutOff.add(5);
+        world.start(5);
+        world.stop(4);
+        world.pass(2 * ABSENT_S);
+        assertFalse(world.givenUp.isEmpty());
+        assertEquals(0, world.replicasOn(4));
+    }
+
+    @Test
+    void anOperatorsMoveThatCopiesNothingIsOnlyCounted() {
+        var world = settled(3, 12, 2);
+        world.cutOff.add(3);
+        world.reassign(0, List.of(1, 3));
+        world.pass(LONG_S);
+        assertEquals(List.of(), world.givenUp);
+        assertEquals(1, world.stalledMoves());
     }
 
     @Test

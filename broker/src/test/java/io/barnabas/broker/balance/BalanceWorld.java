@@ -3,38 +3,45 @@ package io.barnabas.broker.balance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MovesImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.metadata.BrokerRegistrationChangeRecord;
 import io.barnabas.protocol.metadata.ConfigRecord;
+import io.barnabas.protocol.metadata.MoveJobRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.PartitionRecord;
 import io.barnabas.protocol.metadata.RegisterBrokerRecord;
+import io.barnabas.protocol.metadata.ReplicaMoveRecord;
 import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.protocol.metadata.UnregisterBrokerRecord;
+import io.barnabas.protocol.move.MoveTask;
+import io.barnabas.protocol.wire.ApiMessage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** A cluster with one topic around {@link BalanceRules}, without I/O. Time passes in seconds. */
+/** A cluster with one topic around {@link MoverRules}, without I/O. Time passes in seconds. */
 final class BalanceWorld {
     static final int ABSENT_S = 100;
     static final int STABLE_S = 20;
     static final int PAUSE_S = 400;
     static final int MAX_MOVES = 2;
+    static final long RATE = 2_000;
     static final long DISK_BYTES = 1_000_000;
 
     private static final Uuid TOPIC = new Uuid(9, 9);
-    private static final BalanceSettings SETTINGS = new BalanceSettings(
-            true, 1_000, ABSENT_S * 1_000L, STABLE_S * 1_000L, PAUSE_S * 1_000L, MAX_MOVES, 1, 85, 1);
 
     final List<Step> begun = new ArrayList<>();
     final List<Step> givenUp = new ArrayList<>();
@@ -44,12 +51,22 @@ final class BalanceWorld {
     final Map<Integer, Long> sizes = new HashMap<>();
 
     long partitionBytes = 1_000;
-    /** Whether reassignments finish within a second. */
+    /** The brokers that run and copy nothing. */
+    final Set<Integer> cutOff = new HashSet<>();
+    /** What fills the second disk of a broker besides its replicas, if it has one. */
+    final Map<Integer, Long> secondDisks = new HashMap<>();
+
+    boolean automatic = true;
+    /** Whether reassignments finish within a second. Otherwise they copy a byte in that time. */
     boolean copies = true;
     /** Whether brokers report their disks. */
     boolean reports = true;
 
-    private BalanceRules rules = new BalanceRules();
+    /** By partition and broker. */
+    private final Map<List<Integer>, Long> copiedBytes = new HashMap<>();
+
+    private final Set<List<Integer>> onSecondDisk = new HashSet<>();
+    private MoverRules rules = new MoverRules();
     private MetadataImage image =
             MetadataImage.EMPTY.apply(new TopicRecord().name("t").topicId(TOPIC));
     private long nowMs = -5_000;
@@ -74,55 +91,96 @@ final class BalanceWorld {
         }
     }
 
+    private BalanceSettings settings() {
+        return new BalanceSettings(
+                automatic, 1_000, ABSENT_S * 1_000L, STABLE_S * 1_000L, PAUSE_S * 1_000L, MAX_MOVES, 1, 85, RATE, 1);
+    }
+
     void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             nowMs += 1_000;
-            for (var partition : partitions()) {
-                if (copies
-                        && partition.isReassigning()
-                        && partition.addingReplicas().stream().allMatch(this::isUp)) {
-                    settle(partition, Reassignments.target(partition));
-                }
-            }
+            image = image.at(image.index() + 1);
+            moving().forEach(this::copy);
             image.cluster().brokers().stream()
                     .filter(broker -> reports && broker.isActive())
                     .forEach(broker -> rules.report(usage(broker.id())));
-            var steps = rules.decide(image, SETTINGS, nowMs).steps();
-            for (var step : steps) {
-                var request = step.request();
-                assertEquals(partition(request.partition()).partitionEpoch(), request.partitionEpoch());
-            }
-            steps.forEach(this::take);
+            decide();
+        }
+    }
+
+    private void copy(PartitionImage partition) {
+        var working = partition.addingReplicas().stream()
+                .filter(id -> isUp(id) && isUp(partition.leader()) && !cutOff.contains(id))
+                .toList();
+        working.forEach(id -> copiedBytes.merge(List.of(partition.partition(), id), 1L, Long::sum));
+        if (copies && working.equals(partition.addingReplicas())) {
+            settle(partition, partition.targetReplicas());
+        }
+    }
+
+    private void decide() {
+        var action = rules.decide(image, settings(), nowMs);
+        if (action instanceof MoverAction.StoreRecords store) {
+            image = image.applyAll(store.records());
+            decide();
+        } else if (action instanceof MoverAction.Reassign reassign) {
+            reassign.steps().forEach(this::take);
+        } else {
+            assertEquals(MoverAction.ElectPreferred.class, action.getClass());
+            elect();
         }
     }
 
     private void take(Step step) {
-        var request = step.request();
-        if (request.cancels()) {
+        int index = step.request().partition();
+        assertEquals(partition(index).partitionEpoch(), step.request().partitionEpoch());
+        var move = step.request().begins();
+        if (move == null) {
             givenUp.add(step);
-            cancel(request.partition());
+            apply(new ReplicaMoveRecord().topicId(TOPIC).partitionId(index).removed(true));
+            cancel(index);
         } else {
             begun.add(step);
-            reassign(request.partition(), request.target());
+            apply(move.toRecord());
+            move.after().stream()
+                    .filter(id -> move.directoryOn(id).equals(new Uuid(id, 501)))
+                    .forEach(id -> onSecondDisk.add(List.of(index, id)));
+            reassign(index, move.after());
         }
         rules.accepted(step);
     }
 
     private DiskUsageRequest usage(int broker) {
+        return new DiskUsageRequest()
+                .brokerId(broker)
+                .metadataIndex(image.index())
+                .measuredMs(nowMs)
+                .logDirs(
+                        secondDisks.containsKey(broker)
+                                ? List.of(disk(broker, 0), disk(broker, 1))
+                                : List.of(disk(broker, 0)));
+    }
+
+    DiskUsageRequest.LogDirUsage disk(int broker, int number) {
         var topic = new DiskUsageRequest.TopicUsage().name("t");
+        long used = (number == 0 ? otherBytes : secondDisks).getOrDefault(broker, 0L);
         for (var partition : partitions()) {
-            if (holds(partition, broker)) {
+            var replica = List.of(partition.partition(), broker);
+            if (partition.replicas().contains(broker) && onSecondDisk.contains(replica) == (number == 1)) {
+                long size = holds(partition, broker) ? size(partition) : copiedBytes.getOrDefault(replica, 0L);
                 topic.replicas()
                         .add(new DiskUsageRequest.ReplicaUsage()
                                 .partition(partition.partition())
-                                .sizeBytes(size(partition)));
+                                .sizeBytes(size));
+                used += size;
             }
         }
-        var directory = new DiskUsageRequest.LogDirUsage()
+        return new DiskUsageRequest.LogDirUsage()
+                .directoryId(new Uuid(broker, 500 + number))
+                .device(number)
                 .totalBytes(DISK_BYTES)
-                .freeBytes(DISK_BYTES - usedBytes(broker))
+                .freeBytes(DISK_BYTES - used)
                 .topics(List.of(topic));
-        return new DiskUsageRequest().brokerId(broker).logDirs(List.of(directory));
     }
 
     private static boolean holds(PartitionImage partition, int broker) {
@@ -135,11 +193,7 @@ final class BalanceWorld {
     }
 
     long usedBytes(int broker) {
-        return otherBytes.getOrDefault(broker, 0L)
-                + partitions().stream()
-                        .filter(partition -> holds(partition, broker))
-                        .mapToLong(this::size)
-                        .sum();
+        return DISK_BYTES - disk(broker, 0).freeBytes();
     }
 
     void reassign(int index, List<Integer> target) {
@@ -223,7 +277,7 @@ final class BalanceWorld {
     }
 
     private void changed(int id) {
-        rules.observe(image.cluster(), Set.of(id), SETTINGS, nowMs);
+        rules.observe(image.cluster(), Set.of(id), settings(), nowMs);
         elect();
     }
 
@@ -244,7 +298,41 @@ final class BalanceWorld {
     }
 
     void replaceController() {
-        rules = new BalanceRules();
+        rules = new MoverRules();
+    }
+
+    /** Release 0.3.0 did not mark its moves. */
+    void replaceControllerOfEarlierRelease() {
+        image.moves().all().forEach(move -> image = image.apply(move.removal()));
+        replaceController();
+    }
+
+    void apply(ApiMessage record) {
+        image = image.apply(record);
+    }
+
+    void submit(MoveTask task) {
+        apply(task.toRecord());
+        apply(new MoveJobRecord()
+                .jobId(job().jobId() + 1)
+                .bytesPerSecond(RATE)
+                .cordonedBrokers(List.of(task.brokerId()))
+                .expectedBrokers(image.cluster().brokers().stream()
+                        .map(BrokerImage::id)
+                        .filter(this::isUp)
+                        .toList()));
+    }
+
+    DescribeMoveJobResponse job() {
+        return rules.jobProgress().describe(image);
+    }
+
+    MovesImage moves() {
+        return image.moves();
+    }
+
+    int stalledMoves() {
+        return rules.stalledMoves();
     }
 
     Status status() {

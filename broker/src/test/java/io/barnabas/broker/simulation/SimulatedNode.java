@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.broker.BrokerServer;
 import io.barnabas.broker.InProcessCompaction;
 import io.barnabas.broker.InProcessController;
-import io.barnabas.broker.balance.AutoBalance;
+import io.barnabas.broker.balance.ReplicaMover;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.channel.ActiveControllerChannel;
@@ -121,7 +121,7 @@ final class SimulatedNode {
                 listener -> controllers(config),
                 process.timer(),
                 process::soon);
-        var balance = new AutoBalance(config, controller, () -> lead, process.newThread(), process.timer(), events);
+        var balance = new ReplicaMover(config, controller, () -> lead, process.newThread(), process.timer(), events);
         metadata.listen(balance::apply);
         var handlers = InProcessController.handlers(
                 config,

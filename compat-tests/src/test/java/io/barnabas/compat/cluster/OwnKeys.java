@@ -13,6 +13,7 @@ public final class OwnKeys {
             "allow.everyone.if.no.acl.found",
             "allow.unenforced.security.settings",
             "auto.balance.absent.ms",
+            "auto.balance.bytes.per.second",
             "auto.balance.disk.percent",
             "auto.balance.enable",
             "auto.balance.interval.ms",

@@ -62,7 +62,7 @@ class ResizingIT {
     private static final String SLOWLY = " --rate 500K";
     /** Keeps the new records far below that rate on any machine. Otherwise the commands refuse it. */
     private static final Duration PAUSE_OF_PRODUCERS = Duration.ofMillis(20);
-    /** What an operator had set on node 1 before. The commands must bring it back. */
+    /** What an operator had set on node 1 before. The commands must leave it alone. */
     private static final ConfigEntry OWN_THROTTLE = new ConfigEntry("leader.replication.throttled.rate", "987654321");
 
     /** Has the logs of the nodes, and the output of each command. */
@@ -103,6 +103,37 @@ class ResizingIT {
         growToFive();
         shrinkToThree();
         assertNothingIsLost();
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(1_200)
+    void jobsEndWithoutTheirCommandAndTheirController() throws Exception {
+        startOneNode();
+        growToThree();
+        run("topic replicate " + BALLAST + " --replicas 2 --yes --server " + address(1));
+        abandon("topic replicate " + BALLAST + " --replicas 3 --server " + address(1));
+        assertAtRest(3);
+        run("cluster add --yes --port " + port(4));
+        abandon("cluster balance");
+        assertAtRest(4);
+        abandon("cluster remove 4");
+        assertTrue(partitions().stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .noneMatch(node -> node.id() == 4));
+        run("cluster remove 4 --yes");
+        assertAtRest(3);
+        assertNothingIsLost();
+    }
+
+    /** Kills a command and then the controller, and waits until the job has ended by itself. */
+    private void abandon(String line) throws Exception {
+        var before = dynamicConfigs(".*");
+        kill(beginToMove(line + " --yes" + SLOWLY));
+        killAndStart(activeController());
+        await("the job of " + line + " has ended", () -> !run("cluster status --wait")
+                .contains("The job of"));
+        assertEquals(before, dynamicConfigs(".*"));
     }
 
     private void assertNothingIsLost() throws Exception {
@@ -188,7 +219,7 @@ class ResizingIT {
         run("cluster start " + node);
     }
 
-    /** Starts a command, and returns when Kafka's client sees that it copies the ballast under a throttle. */
+    /** Starts a command, and returns when Kafka's client sees that it copies the ballast. */
     private ChildProcess beginToMove(String line) throws Exception {
         var command = begin(line);
         await("the moves of " + line, () -> {
@@ -196,10 +227,10 @@ class ResizingIT {
                 throw new AssertionError(line + " has ended before any move was seen: " + command.await(PATIENCE));
             }
             return admin.listPartitionReassignments().reassignments().get().entrySet().stream()
-                            .anyMatch(move -> move.getKey().topic().equals(BALLAST)
-                                    && !move.getValue().addingReplicas().isEmpty())
-                    && throttles().keySet().stream().anyMatch(key -> key.startsWith(BALLAST));
+                    .anyMatch(move -> move.getKey().topic().equals(BALLAST)
+                            && !move.getValue().addingReplicas().isEmpty());
         });
+        assertEquals(Map.of("1 " + OWN_THROTTLE.name(), OWN_THROTTLE.value()), throttles());
         return command;
     }
 
@@ -225,15 +256,19 @@ class ResizingIT {
         run("cluster status --wait");
     }
 
-    /** The values that a move may set, by the name of the topic or broker and the key. */
     private Map<String, String> throttles() throws Exception {
+        return dynamicConfigs(".*throttled.*|cordoned.*|balance\\..*");
+    }
+
+    /** The values by the name of the topic or broker and the key. */
+    private Map<String, String> dynamicConfigs(String keys) throws Exception {
         var resources = new ArrayList<>(List.of(broker("")));
         brokers().forEach(id -> resources.add(broker(id.toString())));
         topics().forEach(topic -> resources.add(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
         var found = new TreeMap<String, String>();
         admin.describeConfigs(resources).all().get().forEach((resource, config) -> config.entries().stream()
                 .filter(entry -> entry.source().name().startsWith("DYNAMIC"))
-                .filter(entry -> entry.name().matches(".*throttled.*|cordoned.*|balance\\..*"))
+                .filter(entry -> entry.name().matches(keys))
                 .forEach(entry -> found.put(resource.name() + " " + entry.name(), entry.value())));
         return found;
     }

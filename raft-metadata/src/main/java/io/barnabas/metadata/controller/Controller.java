@@ -11,8 +11,9 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MoveJob;
+import io.barnabas.metadata.image.MovesImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AbandonHistoryRequest;
@@ -23,6 +24,8 @@ import io.barnabas.protocol.message.AlterConfigsRequest;
 import io.barnabas.protocol.message.AlterConfigsResponse;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;
+import io.barnabas.protocol.message.AlterMoveJobRequest;
+import io.barnabas.protocol.message.AlterMoveJobResponse;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse;
 import io.barnabas.protocol.message.AlterPartitionRequest;
@@ -254,10 +257,33 @@ public final class Controller implements AutoCloseable {
     /**
      * Applies the moves that are still valid, at most one for each partition, and returns these.
      *
-     * @param plannedOn the brokers as the plan saw them. If one has gone since, no move is valid
+     * @param plannedOn what the plan saw. If a broker has gone since, or the job has changed, no move is valid
      */
-    public CompletionStage<Set<PlannedMove>> move(List<PlannedMove> moves, ClusterImage plannedOn) {
+    public CompletionStage<Set<PlannedMove>> move(List<PlannedMove> moves, MetadataImage plannedOn) {
         return callWithHandover(now -> plannedMoves.apply(now, moves, plannedOn));
+    }
+
+    /** Writes records of the {@link MovesImage}, unless that has changed since. Returns whether it did. */
+    public CompletionStage<Boolean> storeMoves(List<ApiMessage> records, MovesImage seen) {
+        return call(now -> PlannedMovesDecider.store(now, records, seen));
+    }
+
+    /** Cancels the job, unless it has changed since. Returns whether it did. */
+    public CompletionStage<Boolean> cancelMoveJob(MoveJob seen, String reason) {
+        return callWithHandover(now -> moveJobs(now).cancel(seen, reason));
+    }
+
+    public CompletionStage<AlterMoveJobResponse> alterMoveJob(AlterMoveJobRequest request, String requester) {
+        return callWithHandover(now -> moveJobs(now).alter(request, requester));
+    }
+
+    private MoveJobsDecider moveJobs(MetadataImage now) {
+        return new MoveJobsDecider(now, effective, configs);
+    }
+
+    /** The metadata with all that the active controller has decided so far, once that is committed. */
+    public CompletionStage<MetadataImage> decidedImage() {
+        return call(Decision::nothing);
     }
 
     public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(
@@ -304,7 +330,7 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<UnregisterBrokerResponse> unregisterBroker(UnregisterBrokerRequest request) {
-        return call(now -> brokers.unregister(now, request));
+        return call(now -> moveJobs(now).after(brokers.unregister(now, request)));
     }
 
     public CompletionStage<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
@@ -312,7 +338,7 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<UpdateFeaturesResponse> updateFeatures(UpdateFeaturesRequest request) {
-        return call(now -> features.update(now, request));
+        return call(now -> moveJobs(now).after(features.update(now, request)));
     }
 
     /** Changes the mirror of another cluster, at a time in ms since 1970. */

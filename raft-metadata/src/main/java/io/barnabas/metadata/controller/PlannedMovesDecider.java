@@ -4,14 +4,19 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MoveCause;
+import io.barnabas.metadata.image.MovesImage;
 import io.barnabas.metadata.image.PartitionImage;
+import io.barnabas.metadata.image.ReplicaMove;
+import io.barnabas.protocol.metadata.MoveJobRecord;
+import io.barnabas.protocol.move.MoveJobState;
 import io.barnabas.protocol.wire.ApiMessage;
-
 /**
- * Starts and cancels the reassignments of the automatic balance. Nobody watches these, so the rules are stricter than
+ * Starts and cancels the controller's own reassignments. Nobody needs to watch these, so the rules are stricter than
  * for an administrator: a partition needs a leader, and none of them leads to an unclean election.
  */
 final class PlannedMovesDecider {
@@ -21,11 +26,24 @@ final class PlannedMovesDecider {
         this.configs = configs;
     }
 
+    /** Writes records of {@link MovesImage}, unless a command has changed it meanwhile. Responds whether it did. */
+    static Decision<Boolean> store(MetadataImage image, List<ApiMessage> records, MovesImage seen) {
+        return image.moves().equals(seen)
+                ? Decision.of(
+                        records.stream()
+                                .flatMap(record -> MovesImage.write(image, record).stream())
+                                .toList(),
+                        true)
+                : Decision.nothing(false);
+    }
+
     /** Responds with the moves that were accepted. Precondition: each is about another partition. */
-    Decision<Set<PlannedMove>> apply(MetadataImage image, List<PlannedMove> moves, ClusterImage plannedOn) {
-        if (plannedOn.brokers().stream()
-                .anyMatch(broker -> broker.isActive() && !image.cluster().isActive(broker.id()))) {
-            // Too many brokers may be away now.
+    Decision<Set<PlannedMove>> apply(MetadataImage image, List<PlannedMove> moves, MetadataImage plannedOn) {
+        var cluster = image.cluster();
+        if (!image.moves().equals(plannedOn.moves())
+                || plannedOn.cluster().brokers().stream()
+                        .anyMatch(broker -> broker.isActive() && !cluster.isActive(broker.id()))) {
+            // The job may be cancelled, or too many brokers may be away now.
             return Decision.nothing(Set.of());
         }
         var accepted = new HashSet<PlannedMove>();
@@ -37,35 +55,80 @@ final class PlannedMovesDecider {
             var partition = topic == null ? null : topic.partition(move.partition());
             if (partition == null
                     || partition.partitionEpoch() != move.partitionEpoch()
-                    || !image.cluster().isActive(partition.leader())) {
+                    || !cluster.isActive(partition.leader())
+                    || !(move.cancels()
+                            ? mayCancel(cluster, partition)
+                            : mayBegin(cluster, partition, move.begins()))) {
                 continue;
             }
-            var next = move.cancels() ? Reassignment.cancel(partition) : Reassignment.to(partition, move.target());
-            boolean isAllowed = move.cancels()
-                    ? mayCancel(image.cluster(), partition, next)
-                    : mayBegin(image, partition, move.target(), next) && room.addReplicas(next.adding()) == null;
-            if (isAllowed) {
+            var known = image.moves().of(topic.id(), move.partition());
+            var next = move.cancels()
+                    ? cancellation(partition, known)
+                    : towards(partition, move.begins().after());
+            var tooMany = move.cancels() ? null : room.addReplicas(without(next.adding(), partition.replicas()));
+            if (tooMany == null) {
+                if (!move.cancels() || known != null) {
+                    records.addAll(MovesImage.write(
+                            image,
+                            move.cancels() ? known.removal() : move.begins().toRecord()));
+                }
                 records.add(elections.reassign(topic, partition, next));
                 accepted.add(move);
+            } else if (move.begins().cause() == MoveCause.JOB && records.isEmpty()) {
+                // The planner does not know the heaps, and would choose this move again and again.
+                var obstacle = new MoveJobRecord.StoredObstacle()
+                        .subject(topic.name() + "-" + move.partition())
+                        .reason(tooMany.message());
+                return Decision.of(
+                        MovesImage.write(
+                                image,
+                                image.moves().job().toRecord(MoveJobState.ENDED).obstacles(List.of(obstacle))),
+                        Set.of());
             }
         }
-        return Decision.divisible(records, accepted, null);
+        return Decision.of(records, accepted);
     }
 
-    private static boolean mayCancel(ClusterImage cluster, PartitionImage partition, Reassignment next) {
+    /** Otherwise a cancellation would take away all complete copies that are at hand. */
+    static boolean mayCancel(ClusterImage cluster, PartitionImage partition) {
         return partition.isReassigning()
-                && next.replicas().stream().anyMatch(id -> partition.isr().contains(id) && cluster.isActive(id));
+                && partition.oldReplicas().stream()
+                        .anyMatch(id -> partition.isr().contains(id) && cluster.isActive(id));
+    }
+
+    /** Gives a partition its old replicas, and their order too if the move is not null. */
+    static Reassignment cancellation(PartitionImage partition, ReplicaMove move) {
+        return move != null && Set.copyOf(move.before()).equals(Set.copyOf(partition.oldReplicas()))
+                ? new Reassignment(move.before(), List.of(), List.of())
+                : Reassignment.cancel(partition);
+    }
+
+    /**
+     * Unlike Kafka's replacement of a reassignment, this one waits for all new replicas, and drops at once the incomplete
+     * ones that it does not need. Otherwise its cancellation would leave a dead broker among the replicas.
+     */
+    private static Reassignment towards(PartitionImage partition, List<Integer> target) {
+        var incomplete = without(partition.addingReplicas(), partition.isr());
+        var removing = without(without(partition.replicas(), incomplete), target);
+        return new Reassignment(
+                Stream.concat(target.stream(), removing.stream()).toList(),
+                without(target, partition.oldReplicas()).stream().sorted().toList(),
+                removing.stream().sorted().toList());
     }
 
     /** Only the new brokers are checked, so that a cordoned broker that keeps its replica does not prevent a repair. */
-    private static boolean mayBegin(
-            MetadataImage image, PartitionImage partition, List<Integer> target, Reassignment next) {
-        var cluster = image.cluster();
-        return !partition.isReassigning()
-                && target.size() == partition.replicas().size()
+    private static boolean mayBegin(ClusterImage cluster, PartitionImage partition, ReplicaMove move) {
+        var target = move.after();
+        boolean onlyExchanges = !partition.isReassigning()
+                && target.size() == partition.replicas().size();
+        return (onlyExchanges || move.cause() == MoveCause.JOB)
                 && Set.copyOf(target).size() == target.size()
-                && next.adding().stream()
+                && without(target, partition.replicas()).stream()
                         .allMatch(
                                 id -> cluster.isActive(id) && cluster.broker(id).takesReplicas());
+    }
+
+    private static List<Integer> without(List<Integer> replicas, List<Integer> others) {
+        return replicas.stream().filter(id -> !others.contains(id)).toList();
     }
 }

@@ -16,8 +16,8 @@ import org.pcollections.TreePMap;
  * @param eras the id of each era of the {@link History}, by the last index before it
  * @param tokenFingerprint null if no token was issued yet
  */
-public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, StoredMirror mirror) {
-    static final BarnabasImage EMPTY = new BarnabasImage(TreePMap.empty(), null, StoredMirror.EMPTY);
+public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, StoredMirror mirror, MovesImage moves) {
+    static final BarnabasImage EMPTY = new BarnabasImage(TreePMap.empty(), null, StoredMirror.EMPTY, MovesImage.EMPTY);
 
     /** The ids of our own records begin here, far above Kafka's. */
     private static final int FIRST_ID = 1_000;
@@ -33,11 +33,13 @@ public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, 
             return with(LegacyConfigRecords.read(mirror, config));
         } else if (record instanceof HistoryEraRecord era) {
             var next = era.removed() ? eras.minus(era.afterIndex()) : eras.plus(era.afterIndex(), era.era());
-            return new BarnabasImage(next, tokenFingerprint, mirror);
+            return new BarnabasImage(next, tokenFingerprint, mirror, moves);
         } else if (record instanceof TokenFingerprintRecord token) {
-            return new BarnabasImage(eras, token.fingerprint(), mirror);
+            return new BarnabasImage(eras, token.fingerprint(), mirror, moves);
+        } else if (MovesImage.key(record) != null) {
+            return new BarnabasImage(eras, tokenFingerprint, mirror, moves.with(record));
         }
-        return new BarnabasImage(eras, tokenFingerprint, mirror.with(record));
+        return new BarnabasImage(eras, tokenFingerprint, mirror.with(record), moves);
     }
 
     long heapBytes() {
@@ -51,7 +53,8 @@ public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, 
                                 .era(era.getValue())),
                         Stream.ofNullable(tokenFingerprint)
                                 .map(known -> new TokenFingerprintRecord().fingerprint(known)),
-                        mirror.records())
+                        mirror.records(),
+                        moves.records())
                 .flatMap(part -> part);
     }
 }

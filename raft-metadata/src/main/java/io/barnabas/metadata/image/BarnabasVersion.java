@@ -13,8 +13,8 @@ public enum BarnabasVersion {
     TYPED_RECORDS(1, "Typed metadata records"),
     /** The controller asks a leader to hand over before it elects another. */
     LEADER_HANDOVERS(1, "Handovers of leaders"),
-    /** The controller keeps the jobs that move replicas. */
-    MOVE_JOBS(1, "Jobs that move replicas");
+    /** No broker counts a new replica for min.insync.replicas before it is in sync. */
+    MOVES_BELOW_MIN_ISR(1, "Automatic moves below min.insync.replicas");
 
     public static final String FEATURE = "barnabas.version";
     /** The highest level that this release supports, with which new clusters begin. */

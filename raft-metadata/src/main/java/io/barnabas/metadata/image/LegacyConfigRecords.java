@@ -1,6 +1,8 @@
 package io.barnabas.metadata.image;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,20 +14,24 @@ import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.HistoryEraRecord;
+import io.barnabas.protocol.metadata.MetadataRecordTypes;
 import io.barnabas.protocol.metadata.MirrorCountersRecord;
 import io.barnabas.protocol.metadata.MirrorImportedIdRecord;
 import io.barnabas.protocol.metadata.MirrorNoteRecord;
 import io.barnabas.protocol.metadata.MirrorSourceRecord;
 import io.barnabas.protocol.metadata.MirrorTopicRecord;
+import io.barnabas.protocol.metadata.ReplicaMoveRecord;
 import io.barnabas.protocol.metadata.TokenFingerprintRecord;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.protocol.wire.WireReader;
+import io.barnabas.protocol.wire.WireWriter;
 
 /**
  * The form that our own records have below {@link BarnabasVersion#TYPED_RECORDS}: configs of logger resources that no
  * request can name. Release 0.3.0 reads and writes only this form, and earlier ones keep it in their snapshots. No other
- * class knows it, and nothing new goes into it.
+ * class knows it.
  */
 final class LegacyConfigRecords {
     private static final byte TYPE = ResourceType.BROKER_LOGGER.id();
@@ -38,6 +44,12 @@ final class LegacyConfigRecords {
     private static final String TOPICS = "mirror-topics";
     /** Followed by the name of a topic. Each config is a row of offsets. */
     private static final String OFFSETS = "mirror-offsets:";
+
+    /**
+     * Each config wraps a record of {@link MovesImage}, which 0.3.0 only keeps. Jobs must work below level 1, because a
+     * dead node has to be removed before the level can rise.
+     */
+    private static final String MOVES = "replica-moves";
 
     private static final String FROM = "from.";
     private static final String MOVED_AT = "moved.";
@@ -54,6 +66,7 @@ final class LegacyConfigRecords {
                 && config.resourceType() == TYPE
                 && (config.resourceName().equals(ERAS)
                         || config.resourceName().equals(TOKENS)
+                        || config.resourceName().equals(MOVES)
                         || config.resourceName().startsWith("mirror-"));
     }
 
@@ -105,6 +118,11 @@ final class LegacyConfigRecords {
             writeSource(source);
         } else if (record instanceof MirrorTopicRecord topic) {
             writeTopic(topic);
+        } else if (MovesImage.key(record) != null) {
+            set(
+                    MOVES,
+                    MovesImage.key(record),
+                    record instanceof ReplicaMoveRecord move && move.removed() ? null : wrap(record));
         } else {
             throw new IllegalStateException(
                     "Level 0 has no " + record.getClass().getSimpleName());
@@ -155,6 +173,21 @@ final class LegacyConfigRecords {
         }
     }
 
+    private static String wrap(ApiMessage record) {
+        var writer = new WireWriter();
+        record.write(writer, (short) 0);
+        return record.apiKey() + " " + Base64.getEncoder().encodeToString(writer.toByteArray());
+    }
+
+    private static ApiMessage unwrap(String key, String value) {
+        if (value == null) {
+            return MovesImage.removal(key);
+        }
+        var words = value.split(" ", 2);
+        var bytes = ByteBuffer.wrap(Base64.getDecoder().decode(words[1]));
+        return MetadataRecordTypes.read(Short.parseShort(words[0]), new WireReader(bytes), (short) 0);
+    }
+
     private void set(String resource, String key, Object value) {
         values.put(List.of(resource, key), Objects.toString(value, null));
     }
@@ -174,6 +207,7 @@ final class LegacyConfigRecords {
             case SOURCE ->
                 value == null ? new MirrorSourceRecord().removed(true) : readSource(mirror.copyOfSource(), config);
             case IMPORTED_IDS -> new MirrorImportedIdRecord().topicId(Uuid.parse(key));
+            case MOVES -> unwrap(key, value);
             case NOTES -> MirrorNoteKind.parse(key, value);
             case TOPICS -> readTopic(copyOfTopic(mirror, key), value);
             default -> readRow(mirror, config);

@@ -172,6 +172,11 @@ public final class MetadataChange {
         return isFromRecords;
     }
 
+    /** Whether the job or the controller's own moves have changed. */
+    public boolean changesMoves() {
+        return before.moves() != after.moves();
+    }
+
     public MetadataImage before() {
         return before;
     }

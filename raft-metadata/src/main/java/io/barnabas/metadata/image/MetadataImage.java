@@ -141,6 +141,10 @@ public final class MetadataImage {
         return new History(this);
     }
 
+    public MovesImage moves() {
+        return own.moves();
+    }
+
     public MirrorImage mirror() {
         return new MirrorImage(this);
     }

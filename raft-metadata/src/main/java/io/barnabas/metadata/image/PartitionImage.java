@@ -136,6 +136,22 @@ public record PartitionImage(
         return at < 0 ? DirectoryIds.UNASSIGNED : directories.get(at);
     }
 
+    /** The replicas after the reassignment, if there is one. */
+    public List<Integer> targetReplicas() {
+        return replicasWithout(removingReplicas);
+    }
+
+    /** The replicas before it, in no particular order. */
+    public List<Integer> oldReplicas() {
+        return replicasWithout(addingReplicas);
+    }
+
+    private List<Integer> replicasWithout(List<Integer> others) {
+        return others.isEmpty()
+                ? replicas
+                : replicas.stream().filter(id -> !others.contains(id)).toList();
+    }
+
     public boolean isReassigning() {
         return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();
     }

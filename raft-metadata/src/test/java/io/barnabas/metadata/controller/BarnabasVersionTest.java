@@ -59,11 +59,11 @@ class BarnabasVersionTest {
 
     @Test
     void raisingChangesOnlyTheLevelAndStopsEarlierReleases() {
-        assertTrue(BarnabasVersion.MOVE_JOBS.refusal(ready).orElseThrow().contains("barnabas cluster upgrade"));
+        assertTrue(BarnabasVersion.TYPED_RECORDS.refusal(ready).orElseThrow().contains("barnabas cluster upgrade"));
         var records = decider.update(ready, new UpdateFeaturesRequest().featureUpdates(List.of(to(1, UPGRADE))))
                 .records();
         assertEquals(ready.apply(BarnabasVersion.latestRecord()), ready.applyAll(records));
-        assertEquals(Optional.empty(), BarnabasVersion.MOVE_JOBS.refusal(ready.applyAll(records)));
+        assertEquals(Optional.empty(), BarnabasVersion.TYPED_RECORDS.refusal(ready.applyAll(records)));
         assertTrue(records.stream().anyMatch(record -> record.apiKey() >= 1_000));
     }
 

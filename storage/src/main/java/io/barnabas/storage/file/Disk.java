@@ -92,6 +92,11 @@ public interface Disk {
     /** Bytes an unprivileged process may still write to the file system of this path. */
     long usableBytes(Path path) throws IOException;
 
+    /** A number that is equal for the directories on one file system. */
+    default long device(Path directory) throws IOException {
+        return 0;
+    }
+
     /** Size of the file system of this path. */
     long totalBytes(Path path) throws IOException;
 

@@ -121,6 +121,14 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public long device(Path directory) throws IOException {
+        // A FileStore would tell two bind mounts of one file system apart.
+        return directory.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? (Long) Files.getAttribute(directory, "unix:dev")
+                : Files.getFileStore(directory).hashCode();
+    }
+
+    @Override
     public long usableBytes(Path path) throws IOException {
         // This is one system call, while a FileStore reads the table of mounts. Zero may mean a failure; totalBytes
         // throws in that case.

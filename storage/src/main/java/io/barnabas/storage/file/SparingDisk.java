@@ -123,6 +123,11 @@ final class SparingDisk implements Disk {
     }
 
     @Override
+    public long device(Path directory) throws IOException {
+        return disk.device(directory);
+    }
+
+    @Override
     public long usableBytes(Path path) throws IOException {
         return disk.usableBytes(path);
     }

@@ -74,7 +74,7 @@ final class Codecs {
                             "io/barnabas/protocol/(message|metadata|coordinator)/(?!ApiKey\\.)\\w+\\.class"))
                     .filter(
                             name -> !name.matches(
-                                    ".*/(RaftMessage|ForwardToController|MetadataFeed|NodeReport|FullLogDirs|AbandonHistory|CompactionProgress|DiskUsage|StrayLogs|RestoreTopic|(Alter|Describe|Stop)Mirror)(Request|Response)\\.class"))
+                                    ".*/(RaftMessage|ForwardToController|MetadataFeed|NodeReport|FullLogDirs|AbandonHistory|CompactionProgress|DiskUsage|StrayLogs|RestoreTopic|(Alter|Describe)MoveJob|(Alter|Describe|Stop)Mirror)(Request|Response)\\.class"))
                     .map(name -> name.replace('/', '.').replaceAll("\\.class$", ""))
                     .map(Codecs::load)
                     .map(Codec::new)

@@ -37,17 +37,16 @@ public final class Layouts {
                 .filter(node -> !node.isFenced())
                 .map(node -> node.brokerId())
                 .toList();
-        var dirs = LogDirs.read(client, running, null);
+        var dirs = logDirs(running);
         List<BrokerState> brokers = new ArrayList<>();
         for (var node : nodes) {
             var own = dirs.get(node.brokerId());
             var broker = BrokerState.of(node.brokerId(), node.rack());
-            broker = own == null ? broker.asDown() : broker.withDisk(own.freeBytes(), own.totalBytes());
+            broker = own == null ? broker.asDown() : broker.withDisks(own.disks(), own.openDisks());
             broker = own != null && own.cordoned() ? broker.asCordoned() : broker;
             brokers.add(leaving.contains(broker.id()) ? broker.asLeaving() : broker);
         }
-        Map<TopicPartition, Long> sizes = new HashMap<>();
-        dirs.values().forEach(own -> own.sizes().forEach((id, bytes) -> sizes.merge(id, bytes, Math::max)));
+        var sizes = sizes(dirs);
         var unlisted =
                 sizes.keySet().stream().map(TopicPartition::topic).collect(Collectors.toCollection(TreeSet::new));
         List<PartitionState> partitions = new ArrayList<>();
@@ -65,6 +64,24 @@ public final class Layouts {
         }
         refuseHidden(unlisted);
         return new Layout(brokers, partitions);
+    }
+
+    /** The size of the largest replica of each partition. */
+    public Map<TopicPartition, Long> sizes() {
+        return sizes(logDirs(client.brokerIds()));
+    }
+
+    private static Map<TopicPartition, Long> sizes(Map<Integer, LogDirs> dirs) {
+        Map<TopicPartition, Long> sizes = new HashMap<>();
+        dirs.values().forEach(own -> own.sizes().forEach((id, bytes) -> sizes.merge(id, bytes, Math::max)));
+        return sizes;
+    }
+
+    /** A broker that does not answer is left out. */
+    private Map<Integer, LogDirs> logDirs(List<Integer> brokers) {
+        Map<Integer, LogDirs> dirs = new HashMap<>();
+        client.cluster().logDirs(brokers).forEach((id, response) -> dirs.put(id, LogDirs.of(response)));
+        return dirs;
     }
 
     /** The brokers that are registered, also fenced ones. */

@@ -16,13 +16,13 @@ import java.util.function.Function;
 
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.AlterMoveJobResponse;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.CreateTopicsResponse;
 import io.barnabas.protocol.message.DeleteGroupsRequest;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
-import io.barnabas.protocol.message.DescribeConfigsResponse;
-import io.barnabas.protocol.message.IncrementalAlterConfigsResponse;
+import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -122,27 +122,22 @@ class ConnectionTest {
         assertEquals(3, requests.size());
     }
 
-    /** An earlier release hides the value of a key that it does not know, and its controller appends to no such key. */
+    /** A broker answers so for a controller of an earlier release. */
     @Test
     void theUserLearnsHowToFindTheNodesThatAreTooOldForMoves() throws Exception {
-        var hidden = new DescribeConfigsResponse.DescribeConfigsResourceResult()
-                .name(MoveNotes.COMMANDS)
-                .value(null);
-        var described = new DescribeConfigsResponse()
-                .results(List.of(new DescribeConfigsResponse.DescribeConfigsResult().configs(List.of(hidden))));
-        var refused = new IncrementalAlterConfigsResponse()
-                .responses(List.of(new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse()
-                        .errorCode(ErrorCode.INVALID_CONFIG.code())));
+        short old = ErrorCode.UNSUPPORTED_VERSION.code();
         talk(
                 request -> frame(
                         request.correlationId(),
                         request.api() == ApiKey.API_VERSIONS.id()
                                 ? versions()
-                                : request.api() == ApiKey.DESCRIBE_CONFIGS.id() ? described : refused,
+                                : request.api() == ApiKey.DESCRIBE_MOVE_JOB.id()
+                                        ? new DescribeMoveJobResponse().errorCode(old)
+                                        : new AlterMoveJobResponse().errorCode(old),
                         request.version()),
                 client -> {
-                    var notes = new MoveNotes(client);
-                    for (var step : List.<Executable>of(notes::read, () -> notes.enqueue("a"))) {
+                    var jobs = new MoveJobAdmin(client);
+                    for (var step : List.<Executable>of(jobs::describe, jobs::cancel)) {
                         var message = assertThrows(ApiException.class, step).getMessage();
                         assertTrue(message.contains("\"barnabas cluster upgrade\" names"), message);
                     }
@@ -156,10 +151,6 @@ class ConnectionTest {
                 .maxVersion((short) 1));
         keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.LIST_GROUPS.id()));
         keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.DELETE_GROUPS.id()));
-        keys.add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.INCREMENTAL_ALTER_CONFIGS.id()));
-        keys.add(new ApiVersionsResponse.ApiVersion()
-                .apiKey(ApiKey.DESCRIBE_CONFIGS.id())
-                .maxVersion((short) 1));
         keys.add(new ApiVersionsResponse.ApiVersion()
                 .apiKey(ApiKey.CREATE_TOPICS.id())
                 .maxVersion((short) 4));
@@ -170,6 +161,10 @@ class ConnectionTest {
         var writer = new WireWriter();
         writer.int32(0);
         writer.int32(correlationId);
+        if (response.apiKey() >= 1_000) {
+            // The header of our own APIs has tagged fields.
+            writer.int8((byte) 0);
+        }
         response.write(writer, (short) version);
         return ByteBuffer.wrap(writer.toByteArray())
                 .putInt(0, writer.sizeBytes() - Integer.BYTES)

@@ -7,10 +7,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.MoveNotes;
 import io.barnabas.broker.config.EffectiveKeys;
 import io.barnabas.broker.config.TopicConfigs;
 import io.barnabas.broker.controlplane.ShownValues;
+import io.barnabas.metadata.controller.LegacyMoveNote;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -134,7 +134,7 @@ public final class ChangeLogger {
         var keys = new TreeSet<>(before.keySet());
         keys.addAll(after.keySet());
         // A command that moves replicas rewrites it every few seconds.
-        keys.remove(MoveNotes.NOTE);
+        keys.remove(LegacyMoveNote.KEY);
         for (var key : keys) {
             var old = before.get(key);
             var now = after.get(key);

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class Cordons {
     private static final Logger LOG = LoggerFactory.getLogger(Cordons.class);
 
+    private final int brokerId;
     private final NodeConfig config;
     private final LogStore logs;
     private final Runnable changed;
@@ -24,7 +25,8 @@ public final class Cordons {
      * @param changed reports a change to the controller. Not called at start, because the first heartbeat reports the
      *     cordoned directories
      */
-    public Cordons(NodeConfig config, LogStore logs, Runnable changed) {
+    public Cordons(int brokerId, NodeConfig config, LogStore logs, Runnable changed) {
+        this.brokerId = brokerId;
         this.config = config;
         this.logs = logs;
         this.changed = changed;
@@ -32,13 +34,17 @@ public final class Cordons {
 
     /** Must be called before the new replicas of this change are created. */
     public void apply(MetadataChange change) {
-        if (change.configs(ResourceType.BROKER).isEmpty() && change.before() != MetadataImage.EMPTY) {
+        if (change.configs(ResourceType.BROKER).isEmpty()
+                && !change.changesMoves()
+                && change.before() != MetadataImage.EMPTY) {
             return;
         }
         var wanted = config.at(change.after()).cordonedLogDirs();
+        // "cluster remove" cordons a broker without changing its config.
+        boolean isLeaving = change.after().moves().job().cordonedBrokers().contains(brokerId);
         boolean anyChange = false;
         for (var directory : logs.directories()) {
-            boolean cordon = wanted.contains(directory.path());
+            boolean cordon = isLeaving || wanted.contains(directory.path());
             if (cordon != directory.isCordoned()) {
                 LOG.info(
                         "Log directory {} {}",

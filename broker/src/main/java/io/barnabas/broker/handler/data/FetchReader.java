@@ -66,7 +66,9 @@ final class FetchReader {
                 boolean lacksRecords = one.sizeBytes() == 0
                         && one.seenEndOffset() > one.target().offset();
                 if (lacksRecords && throttle.isListed(one.partition().name())) {
-                    return Math.min(limits.maxWaitMs(), Math.max(1, throttle.pauseMs()));
+                    return Math.min(
+                            limits.maxWaitMs(),
+                            Math.max(1, throttle.pauseMs(one.partition().name())));
                 }
             }
         }

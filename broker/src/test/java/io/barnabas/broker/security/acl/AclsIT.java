@@ -33,6 +33,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AbandonHistoryRequest;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;
+import io.barnabas.protocol.message.AlterMoveJobRequest;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.BeginQuorumEpochRequest;
 import io.barnabas.protocol.message.CompactionProgressRequest;
@@ -49,6 +50,7 @@ import io.barnabas.protocol.message.DescribeAclsResponse;
 import io.barnabas.protocol.message.DescribeConfigsRequest;
 import io.barnabas.protocol.message.DescribeMirrorRequest;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
+import io.barnabas.protocol.message.DescribeMoveJobRequest;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
 import io.barnabas.protocol.message.DiskUsageRequest;
@@ -518,7 +520,9 @@ class AclsIT {
                 ApiKey.ALTER_MIRROR,
                 ApiKey.DESCRIBE_MIRROR,
                 ApiKey.STRAY_LOGS,
-                ApiKey.RESTORE_TOPIC);
+                ApiKey.RESTORE_TOPIC,
+                ApiKey.ALTER_MOVE_JOB,
+                ApiKey.DESCRIBE_MOVE_JOB);
         assertEquals(
                 Stream.of(ApiKey.values())
                         .filter(api -> api.id() >= 1_000 && !ofClients.contains(api))
@@ -536,6 +540,21 @@ class AclsIT {
             for (var user : List.of("nobody", "operator", "node")) {
                 var response = ask(user, port, request, 0).toString();
                 assertEquals(!user.equals("node"), response.contains("errorCode=" + REFUSED), user + ": " + response);
+            }
+        }
+    }
+
+    @Test
+    @Order(3)
+    void moveJobsNeedThePermissionsOfReassignments() throws IOException {
+        allow("onlooker", Operation.DESCRIBE, ResourceType.CLUSTER, CLUSTER);
+        allow("mover", Operation.ALTER, ResourceType.CLUSTER, CLUSTER);
+        for (int port : List.of(nodes.brokerPort(1), nodes.controllerPort(1))) {
+            for (var user : List.of("nobody", "onlooker", "mover")) {
+                var altered = ask(user, port, new AlterMoveJobRequest(), 0).toString();
+                assertEquals(!user.equals("mover"), altered.contains("errorCode=" + REFUSED), user + altered);
+                var described = ask(user, port, new DescribeMoveJobRequest(), 0).toString();
+                assertEquals(user.equals("nobody"), described.contains("errorCode=" + REFUSED), user + described);
             }
         }
     }

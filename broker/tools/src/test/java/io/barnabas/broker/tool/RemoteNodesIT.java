@@ -28,6 +28,7 @@ import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.junit.jupiter.api.AfterAll;
@@ -157,7 +158,7 @@ class RemoteNodesIT {
             }
             cluster.stop(5);
             var reassignments = new Reassignments(client);
-            reassignments.start(moves);
+            reassign(client, moves);
             // Taking this move back would delete a complete copy.
             await().atMost(PATIENCE)
                     .until(() -> partition(client, "stuck2").isrNodes().contains(2));
@@ -200,7 +201,7 @@ class RemoteNodesIT {
             var moves = Map.of(
                     new TopicPartition("from8", 0), List.of(1, 9), new TopicPartition("from9", 0), List.of(1, 8));
             var reassignments = new Reassignments(client);
-            reassignments.start(moves);
+            reassign(client, moves);
             var underWay = reassignments.list();
 
             var unrelated = runUntil(0, "cluster remove 10 --yes", "Node 10 is removed.");
@@ -232,7 +233,7 @@ class RemoteNodesIT {
         try (var client = new Client(Addresses.parse(server, 0), "test", 30_000, 30_000)) {
             new TopicAdmin(client).create("both", -1, -1, List.of(List.of(1)), Map.of());
             cluster.awaitTopics("both");
-            new Reassignments(client).start(Map.of(new TopicPartition("both", 0), List.of(11, 12)));
+            reassign(client, Map.of(new TopicPartition("both", 0), List.of(11, 12)));
 
             var removal = runUntil(0, "cluster remove 11 --yes", "Stuck: both-0, because broker 12 is down. Start it.");
             cluster.addBroker(12);
@@ -244,6 +245,17 @@ class RemoteNodesIT {
             cluster.stop(12);
             says(0, "cluster remove 12 --yes", "Node 12 is removed.");
         }
+    }
+
+    private static void reassign(Client client, Map<TopicPartition, List<Integer>> targets) {
+        var request = new AlterPartitionReassignmentsRequest();
+        targets.forEach((id, target) -> request.topics()
+                .add(new AlterPartitionReassignmentsRequest.ReassignableTopic()
+                        .name(id.topic())
+                        .partitions(List.of(new AlterPartitionReassignmentsRequest.ReassignablePartition()
+                                .partitionIndex(id.partition())
+                                .replicas(target)))));
+        client.ask(request).errorCodes(code -> assertEquals(0, code));
     }
 
     /** Begins a command that might never end, and waits until it has printed a text. */
@@ -273,7 +285,7 @@ class RemoteNodesIT {
         try {
             await().atMost(PATIENCE)
                     .until(() -> removal.isDone() || output.toString(UTF_8).contains("Stop it now. Waiting"));
-            says(0, "config show broker 6", "cordoned.log.dirs");
+            says(0, "cluster balance", "Broker 6 is cordoned");
             assertFalse(removal.isDone(), () -> output.toString(UTF_8));
         } finally {
             cluster.stop(6);
@@ -288,7 +300,7 @@ class RemoteNodesIT {
         run(0, "topic create wide --partitions 4 --replicas 3");
         says(0, "cluster remove 4", "Add --yes");
         says(2, "cluster remove 4 --yes --server " + fourth, "Stop it now");
-        says(0, "config show broker 4", "cordoned.log.dirs");
+        assertFalse(run(0, "config show broker 4").contains("cordoned.log.dirs"));
         says(0, "cluster status --wait", "Node 4 is cordoned");
         says(0, "cluster balance --cancel", "Node 4 is no longer cordoned.");
         assertFalse(run(0, "cluster status --wait").contains("cordoned"));
@@ -299,7 +311,7 @@ class RemoteNodesIT {
         says(0, "cluster balance --cancel", "No command is moving replicas.");
 
         var again = cluster.addBroker(4).bootstrapServers();
-        assertFalse(run(0, "config show broker 4 --server " + again).contains("cordoned.log.dirs"));
+        assertFalse(run(0, "cluster balance --server " + again).contains("cordoned"));
         run(0, "topic create single --partitions 4 --replicas 1");
         run(0, "topic create double --partitions 4 --replicas 2");
         cluster.stop(4);

@@ -1,5 +1,6 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
@@ -21,6 +22,9 @@ final class Broker {
     final boolean registered;
 
     private final long excess;
+    /** A replica must fit on one disk. */
+    private final long largestRoom;
+
     private long room;
     private long bytes;
 
@@ -32,13 +36,16 @@ final class Broker {
         this.open = state.takesReplicas();
         this.state = state;
         this.registered = registered;
-        long used = state.totalBytes() - state.freeBytes();
-        room = state.diskIsKnown() ? percentOfDisk(limits.fillPercent()) - used : Long.MAX_VALUE;
-        excess = state.diskIsKnown() && used > percentOfDisk(limits.relievePercent()) ? -room : 0;
-    }
-
-    private long percentOfDisk(int percent) {
-        return state.totalBytes() / 100 * percent + state.totalBytes() % 100 * percent / 100;
+        long[] rooms = state.openDisks().stream()
+                .mapToLong(disk -> disk.room(limits.fillPercent()))
+                .toArray();
+        largestRoom = Arrays.stream(rooms).max().orElse(Long.MAX_VALUE);
+        room = Arrays.stream(rooms)
+                .filter(free -> free > 0)
+                .reduce(DiskSpace::add)
+                .orElse(largestRoom);
+        var all = new DiskSpace(state.freeBytes(), state.totalBytes());
+        excess = state.diskIsKnown() && all.room(limits.relievePercent()) < 0 ? -all.room(limits.fillPercent()) : 0;
     }
 
     int id() {
@@ -55,7 +62,7 @@ final class Broker {
     }
 
     boolean hasRoomFor(long size) {
-        return size <= room;
+        return excess == 0 && size <= room && size <= largestRoom;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.barnabas.broker.client.balance;
 
+import java.util.List;
 /**
  * A broker as the planner sees it. Only one that is up, not cordoned and not leaving gets new replicas.
  *
@@ -9,29 +10,42 @@ package io.barnabas.broker.client.balance;
  * @param leaving all its replicas must go to other brokers
  * @param freeBytes of its disks together, or {@link Layout#UNKNOWN}
  * @param totalBytes of its disks together, or {@link Layout#UNKNOWN}
+ * @param openDisks those that take new replicas; empty if they are unknown
  */
 public record BrokerState(
-        int id, String rack, boolean up, boolean cordoned, boolean leaving, long freeBytes, long totalBytes) {
+        int id,
+        String rack,
+        boolean up,
+        boolean cordoned,
+        boolean leaving,
+        long freeBytes,
+        long totalBytes,
+        List<DiskSpace> openDisks) {
 
     /** Returns a broker that is up and takes replicas, with disks of unknown size. */
     public static BrokerState of(int id, String rack) {
-        return new BrokerState(id, rack, true, false, false, Layout.UNKNOWN, Layout.UNKNOWN);
+        return new BrokerState(id, rack, true, false, false, Layout.UNKNOWN, Layout.UNKNOWN, List.of());
     }
 
     public BrokerState asDown() {
-        return new BrokerState(id, rack, false, cordoned, leaving, freeBytes, totalBytes);
+        return new BrokerState(id, rack, false, cordoned, leaving, freeBytes, totalBytes, openDisks);
     }
 
     public BrokerState asCordoned() {
-        return new BrokerState(id, rack, up, true, leaving, freeBytes, totalBytes);
+        return new BrokerState(id, rack, up, true, leaving, freeBytes, totalBytes, openDisks);
     }
 
     public BrokerState asLeaving() {
-        return new BrokerState(id, rack, up, cordoned, true, freeBytes, totalBytes);
+        return new BrokerState(id, rack, up, cordoned, true, freeBytes, totalBytes, openDisks);
     }
 
     public BrokerState withDisk(long free, long total) {
-        return new BrokerState(id, rack, up, cordoned, leaving, free, total);
+        var disk = new DiskSpace(free, total);
+        return withDisks(disk, free >= 0 && total > 0 ? List.of(disk) : List.of());
+    }
+
+    public BrokerState withDisks(DiskSpace all, List<DiskSpace> open) {
+        return new BrokerState(id, rack, up, cordoned, leaving, all.freeBytes(), all.totalBytes(), open);
     }
 
     public boolean takesReplicas() {

@@ -1,6 +1,9 @@
 package io.barnabas.broker.client.balance;
 
 import java.util.List;
+import java.util.stream.Collectors;
+
+import io.barnabas.protocol.TopicPartition;
 
 /**
  * One reassignment. Both lists have the preferred leader first.
@@ -12,6 +15,22 @@ public record Move(String topic, int index, List<Integer> before, List<Integer> 
     public Move {
         before = List.copyOf(before);
         after = List.copyOf(after);
+    }
+
+    public TopicPartition partition() {
+        return new TopicPartition(topic, index);
+    }
+
+    /** Returns the brokers that must still join this ISR. With fewer replicas than before, all must be in it. */
+    public List<Integer> awaited(List<Integer> isr) {
+        return (after.size() < before.size() ? after : added())
+                .stream().filter(id -> !isr.contains(id)).toList();
+    }
+
+    /** Names the first few partitions. */
+    public static String names(List<Move> moves) {
+        return moves.stream().limit(3).map(move -> move.partition().toString()).collect(Collectors.joining(", "))
+                + (moves.size() > 3 ? " and " + (moves.size() - 3) + " more" : "");
     }
 
     /** Returns the brokers that get a replica. */

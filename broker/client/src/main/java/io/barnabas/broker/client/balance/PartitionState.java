@@ -2,6 +2,8 @@ package io.barnabas.broker.client.balance;
 
 import java.util.List;
 
+import io.barnabas.protocol.TopicPartition;
+
 /**
  * A partition as the planner sees it. For one that is being reassigned, pass the replicas that it will have.
  *
@@ -16,5 +18,9 @@ public record PartitionState(String topic, int index, List<Integer> replicas, Li
             throw new IllegalArgumentException(
                     topic + "-" + index + " needs replicas on different brokers, but has " + replicas + ".");
         }
+    }
+
+    public TopicPartition id() {
+        return new TopicPartition(topic, index);
     }
 }

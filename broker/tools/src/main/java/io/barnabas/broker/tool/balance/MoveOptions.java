@@ -4,6 +4,8 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
+import io.barnabas.protocol.move.MoveTask;
+
 /**
  * What the user has said about moves.
  *
@@ -11,10 +13,6 @@ import java.util.regex.Pattern;
  * @param rate the bytes per second that each broker may send, and receive, for the moves
  */
 public record MoveOptions(boolean yes, boolean json, OptionalLong rate) {
-    static final long DEFAULT_RATE = 50L << 20;
-
-    private static final long LOWEST_RATE = 1 << 10;
-    private static final long HIGHEST_RATE = 1L << 40;
     private static final Pattern RATE = Pattern.compile("([0-9]{1,13}(?:\\.[0-9]{1,3})?) ?(?:([KMG])I?)?B?(?:/S)?");
 
     /**
@@ -27,7 +25,7 @@ public record MoveOptions(boolean yes, boolean json, OptionalLong rate) {
         if (parts.matches()) {
             int power = parts.group(2) == null ? 0 : "KMG".indexOf(parts.group(2)) + 1;
             double bytes = Double.parseDouble(parts.group(1)) * (1L << (10 * power));
-            if (bytes >= LOWEST_RATE && bytes <= HIGHEST_RATE) {
+            if (bytes >= MoveTask.LOWEST_RATE && bytes <= MoveTask.HIGHEST_RATE) {
                 return OptionalLong.of((long) bytes);
             }
         }

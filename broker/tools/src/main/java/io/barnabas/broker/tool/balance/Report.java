@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import io.barnabas.broker.client.Deadline;
-import io.barnabas.broker.client.OwnConfigs.Setting;
+import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.balance.Plan;
 import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Size;
@@ -25,16 +24,21 @@ final class Report {
     private final Streams streams;
     private final boolean json;
     private final Progress bar;
-    private Deadline nextLine = Deadline.now();
+    private final ClientClock clock;
+    private long nextLineMs;
 
-    Report(Streams streams, boolean json) {
+    Report(Streams streams, boolean json, ClientClock clock) {
+        this.clock = clock;
         this.streams = streams;
         this.json = json;
         bar = new Progress(streams);
     }
 
     /** Shows a plan, with the configs that change after it, and the number of reassignments that it waits for. */
-    void plan(Plan plan, Map<Setting, String> settings, int underWay, List<Integer> cordoned, long rate) {
+    void plan(MovePreview preview, long rate) {
+        var plan = preview.plan();
+        var cordoned = preview.cordoned();
+        int underWay = preview.underWay();
         var brokers = new Table("broker", "replicas", "replicasAfter", "leaders", "leadersAfter", "size", "sizeAfter");
         Map<Integer, Plan.Load> afterwards = new HashMap<>();
         plan.after().forEach(load -> afterwards.put(load.broker(), load));
@@ -60,7 +64,7 @@ final class Report {
                         new Size(move.bytes()),
                         move.reason()));
         var configs = new Table("topic", "key", "value");
-        settings.forEach((setting, value) -> configs.row(setting.name(), setting.key(), value));
+        preview.minimums().forEach((topic, value) -> configs.row(topic, MovePreview.MIN_IN_SYNC, value.toString()));
         if (json) {
             var event = event("plan");
             event.put("bytesToCopy", plan.bytesToCopy());
@@ -85,8 +89,9 @@ final class Report {
             more(plan.moves().size(), lines);
             lines.add("");
         }
-        settings.forEach((setting, value) ->
-                lines.add("Topic " + setting.name() + " gets " + setting.key() + "=" + value + " at the end."));
+        preview.minimums()
+                .forEach((topic, value) -> lines.add(
+                        "Topic " + topic + " gets " + MovePreview.MIN_IN_SYNC + "=" + value + " at the end."));
         if (underWay > 0) {
             lines.add("Already under way, and finished first: " + count(underWay, "move") + ".");
         }
@@ -129,12 +134,12 @@ final class Report {
         lines.forEach(this::line);
     }
 
-    void progress(Tally.State state, long rate) {
+    void progress(ProgressEstimator.Estimate state, long rate) {
         if (streams.progress() && !json) {
             int filled = (int) (state.fraction() * BAR_WIDTH);
             bar.show("[" + "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled) + "] " + text(state));
-        } else if (nextLine.hasPassed()) {
-            nextLine = Deadline.in(LINE_MS);
+        } else if (clock.nowMs() >= nextLineMs) {
+            nextLineMs = clock.nowMs() + LINE_MS;
             var event = event("progress");
             event.put("movesDone", state.movesDone());
             event.put("moves", state.moves());
@@ -146,7 +151,7 @@ final class Report {
         }
     }
 
-    static String text(Tally.State state) {
+    static String text(ProgressEstimator.Estimate state) {
         return (int) (state.fraction() * 100) + "%" + (state.bytes() > 0 ? " of " + new Size(state.bytes()) : "") + ", "
                 + state.movesDone() + " of "
                 + count(state.moves(), "move")
@@ -181,7 +186,7 @@ final class Report {
         say(event, sentence);
     }
 
-    void end(Mover.Outcome outcome, String sentence, List<Plan.Obstacle> obstacles) {
+    void end(MoveCommand.Outcome outcome, String sentence, List<Plan.Obstacle> obstacles) {
         var event = event("end");
         event.put("outcome", outcome.name().toLowerCase(Locale.ROOT));
         event.put("message", sentence);

@@ -2,7 +2,8 @@ package io.barnabas.broker.tool.cluster;
 
 import java.util.List;
 
-import io.barnabas.broker.tool.balance.Balance;
+import io.barnabas.broker.tool.balance.MoveCommand;
+import io.barnabas.protocol.move.MoveTask;
 
 /** Reads the options of {@code barnabas cluster balance}. */
 final class BalanceAction {
@@ -21,6 +22,7 @@ final class BalanceAction {
             throw options.wrong(CANCEL + " and " + RATE + " exclude each other.");
         }
         var moves = call.moveOptions();
-        return Balance.run(call.client(), call.streams(), moves, options.has(CANCEL));
+        var command = new MoveCommand(call.client(), call.streams(), moves);
+        return (options.has(CANCEL) ? command.cancel() : command.run(MoveTask.BALANCE)).exitCode();
     }
 }

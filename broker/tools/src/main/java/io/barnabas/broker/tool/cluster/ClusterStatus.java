@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.tool.balance.LeftThrottle;
+import io.barnabas.broker.tool.balance.MoveJobNotice;
 import io.barnabas.broker.tool.restore.StrayReplica;
 import io.barnabas.protocol.ApiException;
 
@@ -33,7 +33,7 @@ record ClusterStatus(Report report, Optional<Integer> node, boolean waits, Optio
         int code = new ClusterStatus(report, node, call.options().has("--wait"), dataOption).show(call::state);
         // While nodes are down, further questions would only delay the report.
         if (code == 0 && node.isEmpty()) {
-            LeftThrottle.sentence(call.client()).ifPresent(report::note);
+            MoveJobNotice.sentence(call.client()).ifPresent(report::note);
             StrayReplica.notice(call.client()).ifPresent(report::note);
         }
         return code;

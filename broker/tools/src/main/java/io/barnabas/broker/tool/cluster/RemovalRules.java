@@ -8,10 +8,11 @@ import java.util.Set;
 import io.barnabas.broker.client.balance.BrokerState;
 import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.broker.client.balance.PartitionState;
-import io.barnabas.broker.tool.balance.Cordons;
 
 /** Says why a cluster cannot do without a node. Each reason continues "Node N cannot be removed: ". No I/O. */
 final class RemovalRules {
+    static final String CORDON = "cordoned.log.dirs";
+
     private RemovalRules() {}
 
     /**
@@ -80,7 +81,10 @@ final class RemovalRules {
                         + partition.replicas().size() + " replicas, and the other"
                         + " brokers can hold only " + places + ". "
                         + (cordoned.isEmpty() ? "Add" : liftCordons(cordoned) + ", add")
-                        + " a node, or lower the number with \"barnabas topic replicate\".");
+                        + " a node, or lower the number with \"barnabas topic replicate\"."
+                        + (cordoned.isEmpty()
+                                ? ""
+                                : " The cordon of another removal ends with \"barnabas cluster balance --cancel\"."));
             }
         }
         return tooFew("min.insync.replicas", minInsync, up, "producers with acks=all")
@@ -95,7 +99,7 @@ final class RemovalRules {
         var ids = Report.ids(brokers);
         boolean isOne = brokers.size() == 1;
         return (isOne ? "Broker " + ids + " is" : "Brokers " + ids + " are")
-                + " cordoned. Lift that with \"barnabas config unset broker " + (isOne ? ids : "N") + " " + Cordons.KEY
+                + " cordoned. Lift that with \"barnabas config unset broker " + (isOne ? ids : "N") + " " + CORDON
                 + "\"";
     }
 

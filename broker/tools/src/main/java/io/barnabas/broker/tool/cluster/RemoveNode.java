@@ -12,13 +12,11 @@ import java.util.TreeSet;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.Layouts;
 import io.barnabas.broker.client.balance.Layout;
-import io.barnabas.broker.client.balance.Planner;
-import io.barnabas.broker.tool.balance.Cordons;
-import io.barnabas.broker.tool.balance.Job;
-import io.barnabas.broker.tool.balance.Mover;
+import io.barnabas.broker.tool.balance.MoveCommand;
 import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.move.MoveTask;
 
 /**
  * {@code barnabas cluster remove}: cordons a node, moves its replicas away, takes its vote, stops it and unregisters it.
@@ -58,10 +56,10 @@ final class RemoveNode {
     static int run(ClusterCall call) throws IOException, InterruptedException {
         int id = call.node().orElseThrow(() -> call.options().wrong("remove needs the number of a node."));
         var options = call.moveOptions();
-        return new RemoveNode(call, id).remove(new Mover(call.client(), call.streams(), options));
+        return new RemoveNode(call, id).remove(new MoveCommand(call.client(), call.streams(), options));
     }
 
-    private int remove(Mover mover) throws IOException, InterruptedException {
+    private int remove(MoveCommand mover) throws IOException, InterruptedException {
         boolean acts = call.options().has(ClusterCall.YES);
         boolean runs = membership.runs(id);
         var members = membership.read();
@@ -80,18 +78,18 @@ final class RemoveNode {
         if (members.voters().containsKey(id) && members.voters().size() + successors.size() == 3) {
             report.note("Two voters will be left, and the cluster has no controller while either is down.");
         }
-        var job = new Job("cluster remove " + id, Set.of(id), Planner::repair);
+        var task = MoveTask.remove(id);
         if (!acts) {
             if (isBroker && hasReplicas()) {
-                return mover.run(job).exitCode();
+                return mover.run(task).exitCode();
             }
             report.askForYes();
             return 0;
         }
 
         if (isBroker) {
-            var outcome = mover.run(job);
-            if (outcome == Mover.Outcome.STOPPED) {
+            var outcome = mover.run(task);
+            if (outcome == MoveCommand.Outcome.STOPPED) {
                 return outcome.exitCode();
             }
             needNoReplicas();
@@ -106,9 +104,6 @@ final class RemoveNode {
         }
         // Somebody may have assigned it a replica before the cordon counted, or on a cluster without cordons.
         needNoReplicas();
-        if (isBroker && mover.forgetCordon(id) == Mover.Outcome.STOPPED) {
-            return Mover.Outcome.STOPPED.exitCode();
-        }
         forget();
         if (home.isPresent()) {
             tellAddresses(members);
@@ -290,17 +285,17 @@ final class RemoveNode {
         membership.unregister(id);
     }
 
-    /** A later node with the same id would inherit the cordon. */
+    /** A later node with the same id would inherit an operator's cordon. */
     private void uncordon() {
         try {
             configs.alterAtController(
-                    ConfigAdmin.Type.BROKER, Integer.toString(id), Collections.singletonMap(Cordons.KEY, null));
+                    ConfigAdmin.Type.BROKER, Integer.toString(id), Collections.singletonMap(RemovalRules.CORDON, null));
         } catch (ApiException e) {
             if (e.error() != ErrorCode.INVALID_REQUEST && e.error() != ErrorCode.INVALID_CONFIG) {
                 throw e;
             }
             report.note("If a new node gets the id " + id + ", run \"barnabas config unset broker " + id + " "
-                    + Cordons.KEY + "\".");
+                    + RemovalRules.CORDON + "\".");
         }
     }
 }

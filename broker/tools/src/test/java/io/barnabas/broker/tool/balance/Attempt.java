@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.ApiException;
 
@@ -17,15 +18,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A command that runs on a thread of this JVM, with short times, and can be interrupted or made to crash. */
+/** A command that runs on a thread of this JVM, and can be interrupted or made to crash. */
 final class Attempt {
     static final Duration PATIENCE = Duration.ofSeconds(60);
-    static final Pace QUICK = new Pace(50, 300, 60_000, 100, 60_000, 4, 1L << 30);
-    /** For the command after a crash, whose process is still there. */
-    static final Pace IMPATIENT = new Pace(50, 300, 200, 100, 60_000, 4, 1L << 30);
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final CompletableFuture<Mover.Outcome> outcome = new CompletableFuture<>();
+    private final CompletableFuture<MoveCommand.Outcome> outcome = new CompletableFuture<>();
     private volatile boolean interrupted;
     private volatile boolean crashes;
 
@@ -34,12 +32,13 @@ final class Attempt {
         private static final long serialVersionUID = 1;
     }
 
-    Attempt(String servers, MoveOptions options, Pace pace, Function<Mover, Mover.Outcome> action) {
+    Attempt(String servers, MoveOptions options, Function<MoveCommand, MoveCommand.Outcome> action) {
         var print = new PrintStream(out, true, UTF_8);
         var streams = new Streams(InputStream.nullInputStream(), print, print, false);
         var thread = new Thread(() -> {
             try (var client = new Client(Addresses.parse(servers, 0), "test", 0, 1_000)) {
-                outcome.complete(action.apply(new Mover(client, streams, options, pace, this::isInterrupted)));
+                outcome.complete(action.apply(new MoveCommand(
+                        client.useClock(new SystemClientClock(this::isInterrupted)), streams, options)));
             } catch (ApiException e) {
                 print.println(e.getMessage());
                 outcome.complete(null);
@@ -82,7 +81,7 @@ final class Attempt {
     }
 
     /** Waits for the end. The outcome is null after an error. */
-    void assertEnd(Mover.Outcome expected, String text) {
+    void assertEnd(MoveCommand.Outcome expected, String text) {
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
                 .untilAsserted(() -> assertTrue(outcome.isDone(), this::output));

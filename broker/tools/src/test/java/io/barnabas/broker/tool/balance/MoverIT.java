@@ -5,8 +5,8 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +23,9 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.MoveNotes;
-import io.barnabas.broker.client.OwnConfigs;
-import io.barnabas.broker.client.OwnConfigs.Setting;
+import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.Reassignments;
 import io.barnabas.broker.client.TopicAdmin;
-import io.barnabas.broker.client.balance.Move;
-import io.barnabas.broker.client.balance.Plan;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Commands;
 import io.barnabas.broker.tool.terminal.Streams;
@@ -37,8 +33,11 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeAclsRequest;
 import io.barnabas.protocol.message.DescribeAclsResponse;
+import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.protocol.move.MoveTask;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -54,28 +53,47 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The commands that move replicas, on three nodes that have a throttle of their administrator. */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MoverIT {
     private static final MoveOptions FAST = new MoveOptions(true, false, OptionalLong.empty());
     /** The records of {@link #fill} take minutes at this rate. */
     private static final MoveOptions SLOW = new MoveOptions(true, false, OptionalLong.of(16 << 10));
 
-    private static final String LEADER_RATE = Throttle.RATES.get(0);
-    private static final String FOLLOWER_RATE = Throttle.RATES.get(1);
+    private static final String LEADER_RATE = "leader.replication.throttled.rate";
+    private static final String FOLLOWER_RATE = "follower.replication.throttled.rate";
+    private static final String LEADERS = "leader.replication.throttled.replicas";
+    private static final String FOLLOWERS = "follower.replication.throttled.replicas";
 
     private static final String CORDON = "cordoned.log.dirs";
     private static final Setting CORDON_OF_1 = Setting.ofBroker(1, CORDON);
+
+    private record Setting(ConfigAdmin.Type type, String name, String key) {
+        static Setting ofTopic(String topic, String key) {
+            return new Setting(ConfigAdmin.Type.TOPIC, topic, key);
+        }
+
+        static Setting ofBroker(Object id, String key) {
+            return new Setting(ConfigAdmin.Type.BROKER, id.toString(), key);
+        }
+
+        void set(String value) {
+            client.configs().alter(type, name, Collections.singletonMap(key, value));
+        }
+    }
 
     @TempDir(factory = RoomyFolder.class)
     static Path dir;
@@ -85,7 +103,6 @@ class MoverIT {
     private static Admin admin;
     private static KafkaProducer<byte[], byte[]> producer;
 
-    private Pace pace = Attempt.QUICK;
     private String topic;
     private Map<Setting, String> earlier;
 
@@ -106,12 +123,9 @@ class MoverIT {
 
     @BeforeEach
     void setTheAdministratorsThrottle() {
-        new OwnConfigs(client)
-                .write(Map.of(
-                        Setting.ofAllBrokers(LEADER_RATE), Optional.of("777777777"),
-                        Setting.ofAllBrokers(FOLLOWER_RATE), Optional.empty(),
-                        Setting.ofBroker(2, FOLLOWER_RATE), Optional.of("888888888"),
-                        Setting.ofBroker(3, LEADER_RATE), Optional.of("999999999")));
+        Setting.ofBroker("", LEADER_RATE).set("777777777");
+        Setting.ofBroker(2, FOLLOWER_RATE).set("888888888");
+        Setting.ofBroker(3, LEADER_RATE).set("999999999");
     }
 
     private static KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
@@ -132,14 +146,14 @@ class MoverIT {
     void nothingIsLeftBehind() {
         try {
             eventually(earlier, this::configs);
-            assertEquals(Map.of(), new Reassignments(client).list());
-            assertEquals(Optional.empty(), LeftThrottle.sentence(client));
+            eventually(Map.of(), new Reassignments(client)::list);
+            assertEquals(Optional.empty(), MoveJobNotice.sentence(client));
         } finally {
             // So that one failure does not fail the other tests.
             new TopicAdmin(client).delete(topic);
-            new OwnConfigs(client).write(Map.of(CORDON_OF_1, Optional.empty()));
-            pace = Attempt.IMPATIENT;
-            begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "");
+            CORDON_OF_1.set(null);
+            begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "");
+            eventually(List.of(), MoverIT::cordoned);
         }
     }
 
@@ -153,35 +167,46 @@ class MoverIT {
 
     private void create(String name, int partitions, List<Integer> replicas, String... keysAndValues) throws Exception {
         topic = name;
-        Map<String, String> configs = new HashMap<>(Map.of(Throttle.LEADERS, "7:1,8:2"));
+        Map<String, String> configs = new HashMap<>(Map.of(LEADERS, "7:1,8:2"));
         for (int i = 0; i < keysAndValues.length; i += 2) {
             configs.put(keysAndValues[i], keysAndValues[i + 1]);
         }
         new TopicAdmin(client).create(name, -1, -1, Collections.nCopies(partitions, replicas), configs);
         cluster.awaitTopics(name);
         earlier = configs();
-        assertEquals(3 + configs.size(), earlier.size(), earlier::toString);
+        // The cluster has a default for min.insync.replicas too.
+        assertEquals(4 + configs.size(), earlier.size(), earlier::toString);
     }
 
-    /** All values that a command may change. */
+    /** All values that are set on the topic, on a broker, or as the default of all brokers. */
     private Map<Setting, String> configs() {
-        List<Setting> all = new ArrayList<>();
-        for (var key : Throttle.RATES) {
-            all.add(Setting.ofAllBrokers(key));
-            cluster.running().keySet().forEach(id -> all.add(Setting.ofBroker(id, key)));
-        }
-        cluster.running().keySet().forEach(id -> all.add(Setting.ofBroker(id, CORDON)));
-        List.of(MoveNotes.NOTE, MoveNotes.COMMANDS).forEach(key -> all.add(Setting.ofAllBrokers(key)));
-        List.of(Throttle.LEADERS, Throttle.FOLLOWERS, Throttle.MIN_IN_SYNC)
-                .forEach(key -> all.add(Setting.ofTopic(topic, key)));
+        Map<Setting, String> sources =
+                new HashMap<>(Map.of(Setting.ofTopic(topic, ""), "topic", Setting.ofBroker("", ""), "all brokers"));
+        cluster.running().keySet().forEach(id -> sources.put(Setting.ofBroker(id, ""), "this broker"));
         client.brokers();
         Map<Setting, String> own = new HashMap<>();
-        new OwnConfigs(client).read(all).forEach((setting, value) -> {
-            if (value.isOwn()) {
-                own.put(setting, value.text());
-            }
-        });
+        sources.forEach((resource, source) ->
+                client.configs().describe(resource.type(), List.of(resource.name()), false).get(0).configs().stream()
+                        .filter(config ->
+                                ConfigAdmin.source(config.configSource()).equals(source))
+                        .forEach(config ->
+                                own.put(new Setting(resource.type(), resource.name(), config.name()), config.value())));
         return own;
+    }
+
+    private static List<Integer> cordoned() {
+        return MovePreview.of(client, MoveTask.BALANCE).cordoned();
+    }
+
+    /** Begins a reassignment as Kafka's tool does; without a target, cancels it. */
+    private void reassign(int partition, Integer... target) throws Exception {
+        admin.alterPartitionReassignments(Map.of(
+                        new org.apache.kafka.common.TopicPartition(topic, partition),
+                        target.length == 0
+                                ? Optional.empty()
+                                : Optional.of(new NewPartitionReassignment(List.of(target)))))
+                .all()
+                .get();
     }
 
     private void write(int partition, int records) throws Exception {
@@ -197,41 +222,35 @@ class MoverIT {
         write(0, 150);
     }
 
-    private Attempt begin(MoveOptions options, Function<Mover, Mover.Outcome> action) {
-        return new Attempt(cluster.bootstrapServers(), options, pace, action);
+    private Attempt begin(MoveOptions options, Function<MoveCommand, MoveCommand.Outcome> action) {
+        return new Attempt(cluster.bootstrapServers(), options, action);
     }
 
-    /** Gives partition 0 these replicas. */
-    private Attempt move(MoveOptions options, Integer... target) {
-        return move(options, Set.of(), target);
+    private Attempt replicate(MoveOptions options, int replicas) {
+        var task = MoveTask.replicate(List.of(topic), replicas);
+        return begin(options, mover -> mover.run(task));
     }
 
-    private Attempt move(MoveOptions options, Set<Integer> leaving, Integer... target) {
-        var name = topic;
-        var after = List.of(target);
-        var job = new Job("test", leaving, layout -> {
-            var moves = layout.partitions().stream()
-                    .filter(p -> p.topic().equals(name)
-                            && p.index() == 0
-                            && !p.replicas().equals(after))
-                    .map(p -> new Move(name, 0, p.replicas(), after, p.bytes(), "A test."))
-                    .toList();
-            return new Plan(moves, List.of(), List.of(), List.of());
-        });
-        return begin(options, mover -> mover.run(job));
+    private Attempt replicateSlowly(int replicas) {
+        return replicate(SLOW, replicas).awaitOutput("0 of 1 move");
     }
 
-    private Attempt moveSlowly(Integer... target) {
-        return move(SLOW, target).awaitOutput("0 of 1 move");
+    private Attempt removeFirst(MoveOptions options) {
+        return begin(options, mover -> mover.run(MoveTask.remove(1)));
     }
 
-    private static List<Look.Replicas> partitions(String name) {
-        return List.copyOf(
-                Look.partitions(client.metadata(List.of(name), false)).values());
+    private static List<MetadataResponse.MetadataResponsePartition> partitions(String name) {
+        return client.metadata(List.of(name), false).topics().get(0).partitions().stream()
+                .sorted(Comparator.comparing(partition -> partition.partitionIndex()))
+                .toList();
+    }
+
+    private void assertInSync(int replicas) {
+        eventually(replicas, () -> partitions(topic).get(0).isrNodes().size());
     }
 
     private void assertReplicas(Integer... expected) {
-        eventually(List.of(expected), () -> partitions(topic).get(0).all());
+        eventually(List.of(expected), () -> partitions(topic).get(0).replicaNodes());
     }
 
     private static String command(int code, String line) {
@@ -250,62 +269,60 @@ class MoverIT {
 
     @Test
     void balancesInPortionsAndElectsLeaders() throws Exception {
-        create("uneven", 9, List.of(1, 2), Throttle.FOLLOWERS, "*");
+        create("uneven", 9, List.of(1, 2), FOLLOWERS, "*");
         for (int partition = 0; partition < 9; partition++) {
             write(partition, 2);
         }
-        begin(new MoveOptions(false, false, OptionalLong.empty()), mover -> mover.run(Balance.JOB))
-                .assertEnd(Mover.Outcome.SHOWN, "Add --yes");
-        partitions(topic).forEach(partition -> assertEquals(List.of(1, 2), partition.all()));
+        begin(new MoveOptions(false, false, OptionalLong.empty()), mover -> mover.run(MoveTask.BALANCE))
+                .assertEnd(MoveCommand.Outcome.SHOWN, "Add --yes");
+        partitions(topic).forEach(partition -> assertEquals(List.of(1, 2), partition.replicaNodes()));
 
-        var run = begin(new MoveOptions(true, true, OptionalLong.empty()), mover -> mover.run(Balance.JOB));
-        run.assertEnd(Mover.Outcome.DONE, "\"outcome\":\"done\"");
+        var run = begin(new MoveOptions(true, true, OptionalLong.empty()), mover -> mover.run(MoveTask.BALANCE));
+        run.assertEnd(MoveCommand.Outcome.DONE, "\"outcome\":\"done\"");
         run.output().lines().forEach(line -> assertTrue(line.startsWith("{\"event\":"), line));
         eventually(Map.of(1, 6L, 2, 6L, 3, 6L), () -> partitions(topic).stream()
-                .flatMap(partition -> partition.inSync().stream())
+                .flatMap(partition -> partition.isrNodes().stream())
                 .collect(Collectors.groupingBy(id -> id, Collectors.counting())));
         eventually(true, () -> partitions(topic).stream()
-                .allMatch(partition -> partition.leader() == partition.all().get(0)));
-        begin(FAST, mover -> mover.run(Balance.JOB)).assertEnd(Mover.Outcome.DONE, "No move was made.");
+                .allMatch(partition ->
+                        partition.leaderId() == partition.replicaNodes().get(0)));
+        begin(FAST, mover -> mover.run(MoveTask.BALANCE)).assertEnd(MoveCommand.Outcome.DONE, "No move was made.");
     }
 
     @Test
     void continuesAfterCtrlC() throws Exception {
         create("interrupted", 1, List.of(1));
         fill();
-        var first = moveSlowly(2);
-        assertEquals(Optional.empty(), LeftThrottle.sentence(client));
-        first.interrupt().assertEnd(Mover.Outcome.STOPPED, "Still under way, with the throttle: 1 move.");
+        var first = replicateSlowly(2);
+        assertTrue(MoveJobNotice.sentence(client).orElseThrow().contains("is moving replicas"));
+        first.interrupt().assertEnd(MoveCommand.Outcome.STOPPED, "Still under way, with the throttle: 1 move.");
+        assertTrue(MoveJobNotice.sentence(client).orElseThrow().contains("is paused"));
+        assertEquals(earlier, configs());
 
-        eventually(true, () -> LeftThrottle.sentence(client).isPresent());
-        var during = configs();
-        assertEquals("16384", during.get(Setting.ofAllBrokers(FOLLOWER_RATE)));
-        assertEquals("0:2", during.get(Setting.ofTopic(topic, Throttle.FOLLOWERS)));
-        assertFalse(during.containsKey(Setting.ofBroker(2, FOLLOWER_RATE)));
-
-        var second = move(FAST, 2);
-        second.assertEnd(Mover.Outcome.DONE, "Continuing 1 move");
+        var second = replicate(FAST, 2);
+        second.assertEnd(MoveCommand.Outcome.DONE, "Continuing 1 move");
         second.assertPrinted("No other move is needed.");
-        assertReplicas(2);
+        assertInSync(2);
     }
 
     /** Begins to replace broker 1, the preferred leader of a partition on 1 and 2. */
     private Attempt removeSlowly() {
-        return move(SLOW, Set.of(1), 3, 2).awaitOutput("0 of 1 move");
+        return removeFirst(SLOW).awaitOutput("0 of 1 move");
     }
 
     @Test
     void givesUpAnInterruptedRemovalInOneStep() throws Exception {
         create("kept", 1, List.of(1, 2));
         fill();
-        removeSlowly().interrupt().assertEnd(Mover.Outcome.STOPPED, "Node 1 stays cordoned.");
-        eventually("*", () -> configs().get(CORDON_OF_1));
-        begin(new MoveOptions(false, false, OptionalLong.empty()), mover -> mover.run(Balance.JOB))
-                .assertEnd(Mover.Outcome.SHOWN, "Broker 1 is cordoned");
-        begin(new MoveOptions(false, true, OptionalLong.empty()), mover -> mover.run(Balance.JOB))
-                .assertEnd(Mover.Outcome.SHOWN, "\"cordoned\":[1]");
-        removeSlowly().interrupt().assertEnd(Mover.Outcome.STOPPED, "Node 1 stays cordoned.");
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "Node 1 is no longer cordoned.");
+        removeSlowly().interrupt().assertEnd(MoveCommand.Outcome.STOPPED, "Node 1 stays cordoned.");
+        eventually(List.of(1), MoverIT::cordoned);
+        assertEquals(earlier, configs());
+        begin(new MoveOptions(false, false, OptionalLong.empty()), mover -> mover.run(MoveTask.BALANCE))
+                .assertEnd(MoveCommand.Outcome.SHOWN, "Broker 1 is cordoned");
+        begin(new MoveOptions(false, true, OptionalLong.empty()), mover -> mover.run(MoveTask.BALANCE))
+                .assertEnd(MoveCommand.Outcome.SHOWN, "\"cordoned\":[1]");
+        removeSlowly().interrupt().assertEnd(MoveCommand.Outcome.STOPPED, "Node 1 stays cordoned.");
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "Node 1 is no longer cordoned.");
         assertReplicas(1, 2);
     }
 
@@ -314,19 +331,19 @@ class MoverIT {
         create("atwork", 1, List.of(1, 2));
         fill();
         var removal = removeSlowly();
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
-        removal.assertEnd(Mover.Outcome.STOPPED, "Node 1 is no longer cordoned.");
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "are cancelled");
+        removal.assertEnd(MoveCommand.Outcome.STOPPED, "Node 1 is no longer cordoned.");
         assertReplicas(1, 2);
     }
 
     @Test
     void theCordonOfARemovalOutlastsOtherCommands() throws Exception {
         create("emptied", 1, List.of(1));
-        move(FAST, Set.of(1), 2).assertEnd(Mover.Outcome.DONE, "Node 1 is cordoned.");
-        move(FAST, 3).assertEnd(Mover.Outcome.DONE, "Made 1 move");
-        assertEquals("*", configs().get(CORDON_OF_1));
-        assertEquals(Optional.empty(), LeftThrottle.sentence(client));
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "Node 1 is no longer cordoned.");
+        removeFirst(FAST).assertEnd(MoveCommand.Outcome.DONE, "Node 1 is cordoned.");
+        replicate(FAST, 2).assertEnd(MoveCommand.Outcome.DONE, "Made 1 move");
+        assertEquals(List.of(1), cordoned());
+        assertEquals(Optional.empty(), MoveJobNotice.sentence(client));
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "Node 1 is no longer cordoned.");
     }
 
     @Test
@@ -334,8 +351,8 @@ class MoverIT {
         create("operated", 1, List.of(1, 2));
         fill();
         setByHand(CORDON_OF_1, "*");
-        removeSlowly().interrupt().assertEnd(Mover.Outcome.STOPPED, "Still under way");
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "The moves under way are cancelled");
+        removeSlowly().interrupt().assertEnd(MoveCommand.Outcome.STOPPED, "Still under way");
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "The moves under way are cancelled");
         assertReplicas(1, 2);
         assertEquals("*", configs().get(CORDON_OF_1));
     }
@@ -344,95 +361,93 @@ class MoverIT {
     void cancelsAfterACrash() throws Exception {
         create("crashed", 1, List.of(1, 2));
         fill();
-        moveSlowly(2, 3).crash();
-        pace = Attempt.IMPATIENT;
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "sign of life");
+        removeSlowly().crash();
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "are cancelled");
         assertReplicas(1, 2);
     }
 
     @Test
     void takesOverAtOnceFromAProcessThatIsGone() throws Exception {
         create("gone", 1, List.of(1));
-        new MoveNotes(client).enqueue(CommandId.create(false).replaceFirst("[0-9]+", "2147483647"));
-        var run = move(FAST, 3);
-        run.assertEnd(Mover.Outcome.DONE, "Made 1 move");
-        assertFalse(run.output().contains("sign of life"), run::output);
+        fill();
+        replicateSlowly(2).crash();
+        replicate(FAST, 2).assertEnd(MoveCommand.Outcome.DONE, "Made 1 move");
+        assertInSync(2);
     }
 
     @Test
     void aSecondCommandIsRefusedButMayCancel() throws Exception {
         create("contested", 1, List.of(1));
         fill();
-        var first = moveSlowly(2);
-        begin(FAST, mover -> mover.run(Balance.JOB)).assertEnd(null, "Another command is moving replicas");
-        move(FAST, Set.of(1), 3).assertEnd(null, "Another command is moving replicas");
-        assertFalse(configs().containsKey(CORDON_OF_1));
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
-        first.assertEnd(Mover.Outcome.STOPPED, "Stopped by");
+        var first = replicateSlowly(2);
+        begin(FAST, mover -> mover.run(MoveTask.BALANCE)).assertEnd(null, "Another command is moving replicas");
+        removeFirst(FAST).assertEnd(null, "Another command is moving replicas");
+        assertEquals(List.of(), cordoned());
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "are cancelled");
+        first.assertEnd(MoveCommand.Outcome.STOPPED, "Stopped by");
         assertReplicas(1);
     }
 
     @Test
-    void restoresWhatKafkasToolDeletesWhenItCancels() throws Exception {
-        create("undone", 1, List.of(1));
+    void endsWhenKafkasToolCancelsAMove() throws Exception {
+        create("undone", 1, List.of(1, 2));
         fill();
-        var run = moveSlowly(2);
-        Map<Setting, Optional<String>> cleared = new HashMap<>();
-        List.of(Throttle.LEADERS, Throttle.FOLLOWERS)
-                .forEach(key -> cleared.put(Setting.ofTopic(topic, key), Optional.empty()));
         // First with a command that has crashed, then with one that is watching.
-        run.crash();
-        pace = Attempt.IMPATIENT;
-        new Reassignments(client).cancel(List.of(new TopicPartition(topic, 0)));
-        new OwnConfigs(client).write(cleared);
-        run = moveSlowly(2);
+        removeSlowly().crash();
+        reassign(0);
+        eventually(Optional.empty(), () -> MoveJobNotice.sentence(client));
+        assertReplicas(1, 2);
 
-        new Reassignments(client).cancel(List.of(new TopicPartition(topic, 0)));
-        run.assertEnd(Mover.Outcome.STOPPED, "Somebody else has cancelled or changed the move of undone-0.");
-        assertReplicas(1);
+        var run = removeSlowly();
+        reassign(0);
+        run.assertEnd(MoveCommand.Outcome.STOPPED, "Somebody else has cancelled or changed the move of undone-0.");
+        assertReplicas(1, 2);
     }
 
     @Test
     void waitsForTheReassignmentsOfOthers() throws Exception {
-        create("foreign", 2, List.of(1), Throttle.FOLLOWERS, "1:3");
+        create("foreign", 2, List.of(1), FOLLOWERS, "1:3");
         write(1, 150);
         var rate = Setting.ofBroker(3, FOLLOWER_RATE);
-        var other = new TopicPartition(topic, 1);
-        new OwnConfigs(client).write(Map.of(rate, Optional.of("16384")));
+        rate.set("16384");
         eventually("16384", () -> configs().get(rate));
-        new Reassignments(client).start(Map.of(other, List.of(3)));
+        reassign(1, 1, 3);
 
-        var run = move(FAST, 2).awaitOutput("somebody else began: foreign-1");
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "Left alone: 1 reassignment");
-        run.assertEnd(Mover.Outcome.STOPPED, "Stopped by");
-        run = move(FAST, 2).awaitOutput("somebody else began: foreign-1");
-        assertEquals(Set.of(other), new Reassignments(client).list().keySet());
+        var run = replicate(FAST, 2).awaitOutput("somebody else began: foreign-1");
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "Left alone: 1 reassignment");
+        run.assertEnd(MoveCommand.Outcome.STOPPED, "Stopped by");
+        run = replicate(FAST, 2).awaitOutput("somebody else began: foreign-1");
+        assertEquals(
+                Set.of(new TopicPartition(topic, 1)),
+                new Reassignments(client).list().keySet());
         assertReplicas(1);
 
-        new OwnConfigs(client).write(Map.of(rate, Optional.empty()));
-        run.assertEnd(Mover.Outcome.DONE, "Made 1 move");
-        assertReplicas(2);
-        assertEquals(List.of(3), partitions(topic).get(1).all());
+        rate.set(null);
+        run.assertEnd(MoveCommand.Outcome.DONE, "Made 1 move");
+        assertInSync(2);
+        assertEquals(List.of(1, 3), partitions(topic).get(1).replicaNodes());
     }
 
     @Test
     void livesThroughTheLossOfTargetAndController() throws Exception {
-        var quorum = admin.describeMetadataQuorum().quorumInfo().get();
-        int target = quorum.leaderId();
-        create("outage", 1, List.of((target % 3) + 1));
+        int target = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+        create("outage", 1, Stream.of(1, 2, 3).filter(id -> id != target).toList());
         fill();
-        var run = moveSlowly(target);
+        var run = replicateSlowly(3);
+        var stuck = "Stuck: outage-0, because broker " + target + " is down.";
         cluster.stop(target);
         try {
-            run.awaitOutput("Stuck: outage-0, because broker " + target + " is down.");
+            run.awaitOutput(stuck);
         } finally {
             cluster.startAll();
         }
         eventually(3, () -> client.brokers().size());
         // So that the test need not wait for minutes.
-        Throttle.RATES.forEach(key -> setByHand(Setting.ofAllBrokers(key), "100000000"));
-        run.assertEnd(Mover.Outcome.DONE, "Made 1 move");
-        assertReplicas(target);
+        replicate(FAST, 3).assertEnd(MoveCommand.Outcome.DONE, "Made 1 move");
+        run.assertEnd(MoveCommand.Outcome.DONE, "Made 1 move");
+        assertEquals(
+                1, run.output().lines().filter(line -> line.startsWith(stuck)).count(), run::output);
+        assertInSync(3);
         eventually(Set.of(), client::silentBrokers);
     }
 
@@ -440,16 +455,16 @@ class MoverIT {
     void refusesOrRaisesARateBelowThatOfTheWrites() throws Exception {
         create("busy", 1, List.of(1));
         write(0, 30);
-        var run = moveSlowly(2);
+        var run = replicateSlowly(2);
         writingUntil(() -> run.output().contains("Made 1 move"));
-        run.assertEnd(Mover.Outcome.DONE, "so the moves would not finish at 16.0 KiB/s");
+        run.assertEnd(MoveCommand.Outcome.DONE, "so the moves would not finish at 16.0 KiB/s");
 
         // So that the producer knows the new leader before the command measures its rate.
         write(0, 1);
-        var refused = move(SLOW, 3);
+        var refused = replicate(SLOW, 3);
         writingUntil(() -> refused.output().contains("would not finish"));
         refused.assertEnd(null, "Use --rate");
-        assertReplicas(2);
+        assertEquals(2, partitions(topic).get(0).replicaNodes().size());
     }
 
     /** Writes less than a follower can copy in the small fetches of this cluster. */
@@ -462,33 +477,34 @@ class MoverIT {
 
     @Test
     void writesGoOnWhileATopicBelowItsMinimumGetsReplicas() throws Exception {
-        create("thin", 1, List.of(1), Throttle.MIN_IN_SYNC, "2");
+        create("thin", 1, List.of(1), MovePreview.MIN_IN_SYNC, "2");
         fill();
-        var run = moveSlowly(1, 2, 3);
+        var run = replicateSlowly(3);
         write(0, 1);
-        assertEquals(List.of(1), partitions(topic).get(0).inSync());
-        run.interrupt().assertEnd(Mover.Outcome.STOPPED, "min.insync.replicas stays lowered for thin");
+        assertEquals(List.of(1), partitions(topic).get(0).isrNodes());
+        run.interrupt().assertEnd(MoveCommand.Outcome.STOPPED, "Still under way");
+        assertEquals(earlier, configs());
 
         assertCommand(0, "Continuing 1 move", "topic replicate thin --replicas 3 --yes");
-        eventually(3, () -> partitions(topic).get(0).inSync().size());
+        eventually(3, () -> partitions(topic).get(0).isrNodes().size());
         eventually(earlier, this::configs);
         assertCommand(1, "promises more than 1 replica for thin", "topic replicate thin --replicas 1 --yes");
         assertCommand(0, "will fail while one replica is down", "topic replicate thin --replicas 2 --yes");
-        eventually(2, () -> partitions(topic).get(0).all().size());
+        eventually(2, () -> partitions(topic).get(0).replicaNodes().size());
     }
 
     @Test
     void keepsAMinimumThatWasRaisedMeanwhile() throws Exception {
-        create("raised", 1, List.of(1), Throttle.MIN_IN_SYNC, "2");
+        create("raised", 1, List.of(1), MovePreview.MIN_IN_SYNC, "2");
         fill();
-        moveSlowly(1, 2, 3).interrupt().assertEnd(Mover.Outcome.STOPPED, "so that writes go on");
-        setByHand(Setting.ofTopic(topic, Throttle.MIN_IN_SYNC), "3");
-        begin(FAST, Mover::cancel).assertEnd(Mover.Outcome.DONE, "are cancelled");
+        replicateSlowly(3).interrupt().assertEnd(MoveCommand.Outcome.STOPPED, "Still under way");
+        setByHand(Setting.ofTopic(topic, MovePreview.MIN_IN_SYNC), "3");
+        begin(FAST, MoveCommand::cancel).assertEnd(MoveCommand.Outcome.DONE, "are cancelled");
     }
 
     /** Sets a value that must still be there at the end of the test. */
     private void setByHand(Setting setting, String value) {
-        new OwnConfigs(client).write(Map.of(setting, Optional.of(value)));
+        setting.set(value);
         earlier.put(setting, value);
         eventually(value, () -> configs().get(setting));
     }
@@ -497,27 +513,17 @@ class MoverIT {
     void keepsAThrottleThatWasChangedMeanwhile() throws Exception {
         create("changed", 1, List.of(1));
         fill();
-        var run = moveSlowly(2);
-        setByHand(Setting.ofTopic(topic, Throttle.LEADERS), "*");
+        replicateSlowly(2).crash();
+        setByHand(Setting.ofTopic(topic, LEADERS), "*");
+        setByHand(Setting.ofTopic(topic, FOLLOWERS), "*");
         setByHand(Setting.ofBroker(3, LEADER_RATE), "555555555");
-        Throttle.RATES.forEach(key -> setByHand(Setting.ofAllBrokers(key), "100000000"));
-        run.assertEnd(Mover.Outcome.DONE, "Made 1 move");
-        eventually(earlier, this::configs);
-        run.assertPrinted("except for 4 values that somebody else has changed");
+        setByHand(Setting.ofBroker("", LEADER_RATE), "100000000");
+        replicate(FAST, 2).assertEnd(MoveCommand.Outcome.DONE, "Continuing 1 move");
     }
 
+    /** It comes last, because a removal would move the internal topic too. */
     @Test
-    void restoresAThrottleThatWasChangedBetweenTwoCommands() throws Exception {
-        create("between", 1, List.of(1));
-        fill();
-        moveSlowly(2).crash();
-        setByHand(Setting.ofTopic(topic, Throttle.FOLLOWERS), "*");
-        setByHand(Setting.ofAllBrokers(FOLLOWER_RATE), "20000");
-        pace = Attempt.IMPATIENT;
-        move(FAST, 2).assertEnd(Mover.Outcome.DONE, "Continuing 1 move");
-    }
-
-    @Test
+    @Order(Integer.MAX_VALUE)
     void replicatesInternalTopicsWithTheirOwnMinimum() throws Exception {
         create("plain", 1, List.of(1));
         try (var transactional = producer(Map.of("transactional.id", "t"))) {
@@ -525,19 +531,15 @@ class MoverIT {
         }
         var state = "__transaction_state";
         cluster.awaitTopics(state);
-        var minimum = Setting.ofTopic(state, Throttle.MIN_IN_SYNC);
         for (int replicas : List.of(3, 2)) {
             assertCommand(
                     0,
                     state + " gets min.insync.replicas=" + (replicas - 1),
                     "topic replicate --all --yes --replicas " + replicas);
             eventually(Set.of(replicas), () -> Stream.concat(partitions(state).stream(), partitions(topic).stream())
-                    .map(partition -> partition.inSync().size())
+                    .map(partition -> partition.isrNodes().size())
                     .collect(Collectors.toSet()));
-            eventually(Integer.toString(replicas - 1), () -> new OwnConfigs(client)
-                    .read(List.of(minimum))
-                    .get(minimum)
-                    .text());
+            eventually(Map.of(state, replicas - 1), () -> MovePreview.minimums(client, List.of(state)));
         }
     }
 
@@ -560,13 +562,15 @@ class MoverIT {
         try {
             setAcls(List.of(ofOther));
             assertCommand(1, "you may not see guarded", line);
+            setAcls(List.of(ofOther, maySee));
+            assertCommand(1, "needs DESCRIBE and DESCRIBE_CONFIGS on the topic", line);
+            assertReplicas(1);
+            // No config of the topic changes, so that needs no permission.
             setAcls(List.of(ofOther, mayLook, maySee));
-            assertCommand(1, "needs DESCRIBE and ALTER_CONFIGS on the topic", line);
-            move(FAST, Set.of(1), 2).assertEnd(null, "Node 1 is no longer cordoned.");
+            assertCommand(0, "Made 1 move", line);
         } finally {
             setAcls(List.of());
         }
-        assertReplicas(1);
     }
 
     private AclBinding allow(String user, AclOperation operation) {

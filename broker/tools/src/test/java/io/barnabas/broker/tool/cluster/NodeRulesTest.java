@@ -30,11 +30,11 @@ class NodeRulesTest {
     }
 
     private static BrokerState up(int id) {
-        return new BrokerState(id, null, true, false, false, Layout.UNKNOWN, Layout.UNKNOWN);
+        return BrokerState.of(id, null);
     }
 
     private static BrokerState down(int id) {
-        return new BrokerState(id, null, false, false, false, Layout.UNKNOWN, Layout.UNKNOWN);
+        return BrokerState.of(id, null).asDown();
     }
 
     private static Layout layout(List<Integer> replicas, List<Integer> inSync, BrokerState... brokers) {

@@ -10,34 +10,47 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.balance.Move;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode.Lead;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.controller.PlannedMove;
+import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.metadata.image.MoveCause;
+import io.barnabas.metadata.image.MovesImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.DescribeMoveJobRequest;
+import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.DiskUsageResponse;
 import io.barnabas.protocol.message.ElectLeadersRequest;
+import io.barnabas.protocol.message.ElectLeadersResponse;
+import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link BalanceRules} while this node is the active controller and {@code auto.balance.enable} is true. They
- * run on a thread of their own and on committed images, so that a long plan never delays a heartbeat. While the key is
- * false, nothing runs. Any thread may call the public methods.
+ * Runs the {@link MoverRules} while this node is the active controller, and there is a job, a move of its own, or {@code
+ * auto.balance.enable} is true. They run on a thread of their own and on committed images, so that a long plan never
+ * delays a heartbeat. Any thread may call the public methods.
  */
-public final class AutoBalance implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(AutoBalance.class);
+public final class ReplicaMover implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaMover.class);
     /** While replicas move, the next ones should not wait for a whole interval. */
     private static final long BUSY_INTERVAL_MS = 1_000;
+
+    /** Somebody waits for a job. */
+    private static final long JOB_INTERVAL_MS = 100;
 
     private static final int MAX_REPORTED_MOVES = 1_000;
 
@@ -53,11 +66,14 @@ public final class AutoBalance implements AutoCloseable {
 
     private volatile BalanceSettings settings;
     private volatile Status status = Status.OFF;
+    private volatile JobProgress jobProgress = JobProgress.NONE;
+    private volatile int stalledMoves;
+    private volatile MovesImage moves = MetadataImage.EMPTY.moves();
     private volatile boolean closed;
 
     // Only the thread uses the fields below.
     /** Null while there is nothing to do for this node. */
-    private BalanceRules rules;
+    private MoverRules rules;
 
     private long term;
     private boolean asking;
@@ -67,11 +83,11 @@ public final class AutoBalance implements AutoCloseable {
     private Timer.Deadline next;
 
     /**
-     * Creates the balance, which begins when {@link #apply} finds it enabled.
+     * Creates the mover, which begins when {@link #apply} finds work.
      *
      * @param thread runs one task at a time
      */
-    public AutoBalance(
+    public ReplicaMover(
             BrokerConfig config,
             Controller controller,
             Supplier<Lead> lead,
@@ -88,13 +104,14 @@ public final class AutoBalance implements AutoCloseable {
 
     /** Follows the committed metadata. */
     public void apply(MetadataChange change) {
+        var before = settings;
+        boolean wasEnabled = isEnabled();
+        moves = change.after().moves();
         if (settings == null || BalanceSettings.mayChangeWith(change)) {
-            var before = settings;
-            boolean wasEnabled = isEnabled();
             settings = BalanceSettings.at(config, change.after());
-            if (!settings.equals(before) && (wasEnabled || isEnabled())) {
-                post(this::decide);
-            }
+        }
+        if ((wasEnabled || isEnabled()) && (change.changesMoves() || !settings.equals(before))) {
+            post(this::decide);
         }
         if (isEnabled() && !change.brokerIds().isEmpty()) {
             long nowMs = nowMs();
@@ -110,7 +127,7 @@ public final class AutoBalance implements AutoCloseable {
 
     private boolean isEnabled() {
         var current = settings;
-        return current != null && current.enabled() && !closed;
+        return current != null && (current.enabled() || moves.isBusy()) && !closed;
     }
 
     private boolean isActive() {
@@ -147,9 +164,14 @@ public final class AutoBalance implements AutoCloseable {
         return response;
     }
 
+    /** The answer is that of the active controller, and includes all that it has decided before. */
+    public CompletionStage<DescribeMoveJobResponse> describeJob(DescribeMoveJobRequest request) {
+        return controller.decidedImage().thenApply(image -> jobProgress.describe(image));
+    }
+
     public void registerMetrics(Telemetry telemetry) {
         journal.countIn(telemetry);
-        telemetry.source(() -> BalanceMetrics.of(isActive() ? controller.image() : null, status));
+        telemetry.source(() -> BalanceMetrics.of(isActive() ? controller.image() : null, status, stalledMoves));
     }
 
     private void post(Runnable task) {
@@ -158,13 +180,13 @@ public final class AutoBalance implements AutoCloseable {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.error("The automatic balance failed unexpectedly, and begins again", e);
+                    LOG.error("The mover of replicas failed unexpectedly, and begins again", e);
                     forget();
                     schedule();
                 }
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("The node stops, and the automatic balance with it", e);
+            LOG.debug("The node stops, and its mover with it", e);
         }
     }
 
@@ -181,7 +203,7 @@ public final class AutoBalance implements AutoCloseable {
         }
         if (rules == null || term != current.term()) {
             forget();
-            rules = new BalanceRules();
+            rules = new MoverRules();
             term = current.term();
         }
         for (var report = reports.pollFirstEntry(); report != null; report = reports.pollFirstEntry()) {
@@ -190,71 +212,113 @@ public final class AutoBalance implements AutoCloseable {
         var image = controller.image();
         if (inDoubt) {
             // The controller answers only when all earlier proposals are committed or lost.
-            ask(List.of(), image);
-            return;
-        }
-        var decision = rules.decide(image, settings, nowMs());
-        decision.finished().forEach(journal::finished);
-        decision.cancelled().forEach(journal::cancelledByOthers);
-        electPreferred(decision.finished());
-        if (decision.steps().isEmpty()) {
-            publish();
+            await(controller.decidedImage(), List.of(), decided -> {});
         } else {
-            ask(decision.steps(), image);
+            carryOut(rules.decide(image, settings, nowMs()), image);
         }
     }
 
-    private void ask(List<Step> steps, MetadataImage plannedOn) {
+    private void carryOut(MoverAction action, MetadataImage seen) {
+        if (action instanceof MoverAction.Reassign reassign && !reassign.steps().isEmpty()) {
+            var steps = reassign.steps();
+            await(
+                    controller.move(steps.stream().map(Step::request).toList(), seen),
+                    steps,
+                    accepted -> moved(steps, accepted));
+        } else if (action instanceof MoverAction.StoreRecords store) {
+            await(controller.storeMoves(store.records(), seen.moves()), List.of(), isStored -> {
+                if (isStored) {
+                    stored(store);
+                }
+            });
+        } else if (action instanceof MoverAction.ElectPreferred elect) {
+            await(electPreferred(elect.partitions()), List.of(), response -> {});
+        } else if (action instanceof MoverAction.SetMinInsyncReplicas set) {
+            var config = new IncrementalAlterConfigsRequest.AlterableConfig()
+                    .name(BalanceSettings.MIN_INSYNC)
+                    .value(Integer.toString(set.value()));
+            var topic = new IncrementalAlterConfigsRequest.AlterConfigsResource()
+                    .resourceType(ConfigsImage.ResourceType.TOPIC.id())
+                    .resourceName(set.topic())
+                    .configs(List.of(config));
+            await(
+                    controller.incrementalAlterConfigs(new IncrementalAlterConfigsRequest().resources(List.of(topic))),
+                    List.of(),
+                    response -> {});
+        } else if (action instanceof MoverAction.CancelJob cancel) {
+            await(controller.cancelMoveJob(seen.moves().job(), cancel.reason()), List.of(), isCancelled -> {});
+        } else {
+            publish();
+        }
+    }
+
+    private <R> void await(CompletionStage<R> answer, List<Step> steps, Consumer<R> whenCommitted) {
         var asked = rules;
-        var answer = controller.move(steps.stream().map(Step::request).toList(), plannedOn.cluster());
+        var before = moves;
         asking = true;
-        var unused = answer.whenComplete((accepted, failure) -> post(() -> {
+        var unused = answer.whenComplete((result, failure) -> post(() -> {
             asking = false;
-            if (rules == asked) {
-                answered(steps, accepted);
-            } else {
+            if (rules != asked) {
                 schedule();
+                return;
+            }
+            inDoubt = failure != null;
+            if (inDoubt) {
+                rules.doubtful(steps);
+                steps.forEach(journal::doubtful);
+            } else {
+                whenCommitted.accept(result);
+            }
+            if (inDoubt || (isEnabled() && moves.equals(before))) {
+                publish();
+            } else {
+                decide();
             }
         }));
     }
 
-    /** Takes the steps that the controller has accepted; null if that is not known. */
-    private void answered(List<Step> steps, Set<PlannedMove> accepted) {
-        inDoubt = accepted == null;
+    private void moved(List<Step> steps, Set<PlannedMove> accepted) {
         for (var step : steps) {
-            if (accepted == null) {
-                rules.doubtful(step);
-                journal.doubtful(step);
-            } else if (accepted.contains(step.request())) {
+            if (accepted.contains(step.request())) {
                 rules.accepted(step);
                 journal.accepted(step);
             } else {
                 rules.refused(step);
             }
         }
-        publish();
     }
 
-    /** A reassignment keeps its leader if it can, so the new first replica would not lead yet. */
-    private void electPreferred(List<OwnMove> finished) {
-        Map<String, ElectLeadersRequest.TopicPartitions> topics = new TreeMap<>();
-        for (var own : finished) {
-            var move = own.move();
-            if (!move.after().get(0).equals(move.before().get(0))) {
-                topics.computeIfAbsent(move.topic(), name -> new ElectLeadersRequest.TopicPartitions().topic(name))
-                        .partitions()
-                        .add(move.index());
-            }
-        }
-        if (!topics.isEmpty()) {
+    private void stored(MoverAction.StoreRecords store) {
+        store.finished().forEach(journal::finished);
+        store.cancelled().forEach(journal::cancelledByOthers);
+        store.records().forEach(journal::stored);
+        // A reassignment keeps its leader if it can, so the new first replica does not lead yet. A job elects at its
+        // end.
+        var due = store.finished().stream()
+                .filter(own -> own.cause() != MoveCause.JOB)
+                .map(OwnMove::move)
+                .filter(move -> !move.after().get(0).equals(move.before().get(0)))
+                .map(Move::partition)
+                .toList();
+        if (!due.isEmpty()) {
             // If this fails, the regular election of preferred leaders follows.
-            var unused =
-                    controller.electLeaders(new ElectLeadersRequest().topicPartitions(List.copyOf(topics.values())));
+            var unused = electPreferred(due);
         }
+    }
+
+    private CompletionStage<ElectLeadersResponse> electPreferred(List<TopicPartition> partitions) {
+        Map<String, ElectLeadersRequest.TopicPartitions> topics = new TreeMap<>();
+        partitions.forEach(each -> topics.computeIfAbsent(
+                        each.topic(), name -> new ElectLeadersRequest.TopicPartitions().topic(name))
+                .partitions()
+                .add(each.partition()));
+        return controller.electLeaders(new ElectLeadersRequest().topicPartitions(List.copyOf(topics.values())));
     }
 
     private void publish() {
         status = rules.status();
+        jobProgress = rules.jobProgress();
+        stalledMoves = rules.stalledMoves();
         journal.state(status, rules.silentBrokers());
         schedule();
     }
@@ -263,6 +327,7 @@ public final class AutoBalance implements AutoCloseable {
         rules = null;
         inDoubt = false;
         status = Status.OFF;
+        stalledMoves = 0;
         journal.state(status, List.of());
     }
 
@@ -271,11 +336,13 @@ public final class AutoBalance implements AutoCloseable {
             next.cancel();
             next = null;
         }
-        if (isEnabled()) {
-            long intervalMs = settings.intervalMs();
-            boolean isBusy = status.state() == Status.State.MOVING;
-            next = timer.schedule(
-                    isBusy ? Math.min(intervalMs, BUSY_INTERVAL_MS) : intervalMs, () -> post(this::decide));
+        // The rules must be forgotten when the work ends, because they miss what happens until the next.
+        if (isEnabled() || rules != null) {
+            boolean isBusy = moves.isBusy() || status.state() == Status.State.MOVING;
+            long longestMs = moves.job().isRunning() && isActive()
+                    ? JOB_INTERVAL_MS
+                    : isBusy ? BUSY_INTERVAL_MS : Long.MAX_VALUE;
+            next = timer.schedule(Math.min(settings.intervalMs(), longestMs), () -> post(this::decide));
         }
     }
 

@@ -1,0 +1,195 @@
+package io.barnabas.broker.balance;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import io.barnabas.broker.client.balance.Move;
+import io.barnabas.broker.client.balance.ThrottleRates;
+import io.barnabas.broker.text.Size;
+import io.barnabas.protocol.TopicPartition;
+/** Follows the sizes of the partitions that are being reassigned: how fast clients write, and which copies stand still. */
+final class CopyProgress {
+    /** After this time without progress, the user learns of a fault. */
+    static final int STUCK_MS = 5_000;
+    /** A throttled replica may pause for ten seconds, so slowness counts much later than a fault. */
+    static final int SLOW_MS = 30_000;
+
+    private static final int WRITES_WINDOW_MS = 5_000;
+    /** Brokers stop writing before a disk is completely full. */
+    private static final int FULL_PERCENT = 95;
+
+    private record SizeSample(long timeMs, long bytes) {}
+
+    /** One reassignment under one leader. */
+    private record WatchedCopy(
+            List<Integer> replicas, int leader, long sinceMs, Map<Integer, Long> copied, Deque<SizeSample> ofLeader) {}
+
+    private final Map<TopicPartition, WatchedCopy> copies = new HashMap<>();
+    /** When a copy on this broker last grew. */
+    private final Map<Integer, Long> receivedMs = new HashMap<>();
+    /** When a copy from this leader last grew. */
+    private final Map<Integer, Long> sentMs = new HashMap<>();
+    /** What all reassignments had left to copy. */
+    private final Deque<SizeSample> left = new ArrayDeque<>();
+
+    private Situation now;
+
+    void observe(Situation next) {
+        now = next;
+        copies.keySet().retainAll(now.reassignments().underWay().keySet());
+        receivedMs.keySet().retainAll(now.brokers());
+        sentMs.keySet().retainAll(now.brokers());
+        var moves = now.reassignments().moves();
+        moves.forEach(this::measure);
+        slide(
+                left,
+                new SizeSample(
+                        now.nowMs(), moves.stream().mapToLong(this::bytesLeft).sum()),
+                SLOW_MS);
+    }
+
+    private void measure(Move move) {
+        var name = move.partition();
+        var partition = now.partition(name);
+        int leader = partition.leader();
+        var copy = copies.get(name);
+        if (copy == null || copy.leader() != leader || !copy.replicas().equals(partition.replicas())) {
+            copy = new WatchedCopy(partition.replicas(), leader, now.nowMs(), new HashMap<>(), new ArrayDeque<>());
+            copies.put(name, copy);
+            left.clear();
+        }
+        for (int id : awaited(move)) {
+            long size = Math.max(0, now.disks().sizeOn(id, name));
+            if (size != Objects.requireNonNullElse(copy.copied().put(id, size), 0L)) {
+                receivedMs.put(id, now.nowMs());
+                sentMs.put(leader, now.nowMs());
+            }
+        }
+        long size = now.disks().sizeOn(leader, name);
+        if (size >= 0) {
+            slide(copy.ofLeader(), new SizeSample(now.disks().measuredMs(leader), size), WRITES_WINDOW_MS);
+        }
+    }
+
+    /** Adds a sample if it is new, and keeps as few older ones as cover the window. */
+    private static void slide(Deque<SizeSample> samples, SizeSample sample, int windowMs) {
+        if (!samples.isEmpty() && sample.timeMs() < samples.getLast().timeMs()) {
+            // The clock of a broker begins anew when it restarts.
+            samples.clear();
+        }
+        if (samples.isEmpty() || sample.timeMs() > samples.getLast().timeMs()) {
+            samples.add(sample);
+        }
+        var oldest = samples.remove();
+        while (!samples.isEmpty() && sample.timeMs() - samples.getFirst().timeMs() >= windowMs) {
+            oldest = samples.remove();
+        }
+        samples.addFirst(oldest);
+    }
+
+    List<Integer> awaited(Move move) {
+        return move.awaited(now.partition(move.partition()).isr());
+    }
+
+    long bytesLeft(Move move) {
+        var name = move.partition();
+        return awaited(move).stream()
+                .mapToLong(id -> now.disks().missingOn(id, name, now.partition(name)))
+                .sum();
+    }
+
+    long bytesCopied(Move move) {
+        return move.added().stream()
+                .mapToLong(id -> Math.max(0, now.disks().sizeOn(id, move.partition())))
+                .sum();
+    }
+
+    /** See {@link ThrottleRates#used}. */
+    long usedRate(List<Move> moves) {
+        return ThrottleRates.used(
+                moves, this::writeRate, move -> copies.get(move.partition()).leader());
+    }
+
+    /** Times in which the leader deleted segments say nothing, and are left out. */
+    private long writeRate(Move move) {
+        long bytes = 0;
+        long ms = 0;
+        SizeSample last = null;
+        for (var sample : copies.get(move.partition()).ofLeader()) {
+            if (last != null && sample.bytes() >= last.bytes()) {
+                bytes += sample.bytes() - last.bytes();
+                ms += sample.timeMs() - last.timeMs();
+            }
+            last = sample;
+        }
+        return bytes * 1_000 / Math.max(ThrottleRates.SHORTEST_MS, ms);
+    }
+
+    /**
+     * Tells whether a broker has copied nothing for too long. While another copy to it or from the same leader grows,
+     * this one may only be waiting for its turn under the throttle.
+     */
+    boolean isStalled(Move move, int target) {
+        var copy = copies.get(move.partition());
+        long lastMs = Math.max(lastReceivedMs(copy, target), sentMs.getOrDefault(copy.leader(), copy.sinceMs()));
+        return (now.disks().isKnown(target) || !now.isUp(target))
+                && now.nowMs() - lastMs >= now.settings().stallMs();
+    }
+
+    boolean isStalled(Move move) {
+        return awaited(move).stream().anyMatch(id -> isStalled(move, id));
+    }
+
+    private long lastReceivedMs(WatchedCopy copy, int target) {
+        return Math.max(copy.sinceMs(), receivedMs.getOrDefault(target, copy.sinceMs()));
+    }
+
+    /** Returns a sentence for each reason why some of these moves do not get on. */
+    List<String> hindrances(List<Move> moves) {
+        Map<String, List<Move>> stuck = new TreeMap<>();
+        for (var move : moves) {
+            awaited(move).stream()
+                    .filter(id -> now.nowMs() - lastReceivedMs(copies.get(move.partition()), id) >= STUCK_MS)
+                    .flatMap(id -> fault(move, id).stream())
+                    .findFirst()
+                    .ifPresent(reason -> stuck.computeIfAbsent(reason, key -> new ArrayList<>())
+                            .add(move));
+        }
+        boolean losesGround = now.nowMs() - left.getFirst().timeMs() >= SLOW_MS
+                && left.getLast().bytes() >= left.getFirst().bytes();
+        if (stuck.isEmpty() && losesGround && !moves.isEmpty()) {
+            long used = usedRate(moves);
+            stuck.put(
+                    "the new replicas do not catch up. "
+                            + (used > 0
+                                    ? "New records alone need " + new Size(used)
+                                            + "/s. The network, a disk or a throttle in the configs may allow less"
+                                    : "The brokers' logs show why"),
+                    moves);
+        }
+        return stuck.entrySet().stream()
+                .map(each -> "Stuck: " + Move.names(each.getValue()) + ", because " + each.getKey() + ".")
+                .toList();
+    }
+
+    private Optional<String> fault(Move move, int target) {
+        if (!now.isUp(copies.get(move.partition()).leader())) {
+            return Optional.of("there is no leader to copy from");
+        }
+        if (!now.isUp(target)) {
+            return Optional.of("broker " + target
+                    + " is down. Start it. If it is gone for good, press Ctrl-C and run \"barnabas cluster remove "
+                    + target + "\" first");
+        }
+        return now.disks().percent(target, move.partition()) > FULL_PERCENT
+                ? Optional.of("the disk of broker " + target + " is too full")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,316 @@
+package io.barnabas.broker.balance;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+import io.barnabas.broker.client.balance.BrokerState;
+import io.barnabas.broker.client.balance.JobPlanner;
+import io.barnabas.broker.client.balance.Layout;
+import io.barnabas.broker.client.balance.Move;
+import io.barnabas.broker.client.balance.MoveBatches;
+import io.barnabas.broker.client.balance.PartitionState;
+import io.barnabas.broker.client.balance.Plan;
+import io.barnabas.broker.text.Size;
+import io.barnabas.metadata.image.MoveCause;
+import io.barnabas.metadata.image.MoveJob;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.metadata.MoveJobRecord.StoredObstacle;
+import io.barnabas.protocol.move.MoveJobState;
+import io.barnabas.protocol.move.MoveTask;
+/**
+ * Carries out one job: it plans, begins the moves batch by batch, and plans again until nothing is left. All of its
+ * state may be lost, because the next controller plans anew. It uses no I/O, thread or clock.
+ */
+final class JobRules {
+    /** A broker that restarts gets some time, or the plan would give its share to the others. */
+    static final int RETURN_MS = 60_000;
+
+    /** A cluster that changes all the time may never give an empty plan. */
+    private static final int MAX_PLANS = 20;
+    /** After a plan of which no move was possible, as during an election. */
+    private static final int REPLAN_MS = 1_000;
+
+    private static final int ELECTIONS_AT_ONCE = 1_000;
+    /** So many fit into the record at each feature level, even with the longest names. */
+    private static final int MAX_OBSTACLES = 40;
+
+    private final int id;
+    private final MoveTask task;
+    private final CopyProgress progress;
+    private final Deque<List<Move>> batches = new ArrayDeque<>();
+    /** Why a move to this broker was given up. It gets no other one. */
+    private final Map<Integer, String> givenUp = new TreeMap<>();
+
+    private final Set<TopicPartition> elected = new HashSet<>();
+    private final Set<String> configured = new HashSet<>();
+    private Situation now;
+    private int plans;
+    private long nextPlanMs;
+    /** The last moment at which replicas moved. Older reports about disks do not count. */
+    private long movedIndex;
+
+    private long movedMs;
+    private List<Move> awaited = List.of();
+    private Optional<String> waitingFor = Optional.empty();
+    private Optional<String> raisedRate = Optional.empty();
+
+    JobRules(Situation now, CopyProgress progress) {
+        this.now = now;
+        this.progress = progress;
+        id = job().id();
+        task = now.image().moves().task();
+        moved();
+    }
+
+    int id() {
+        return id;
+    }
+
+    private MoveJob job() {
+        return now.image().moves().job();
+    }
+
+    void observe(Situation next, boolean haveMovesEnded) {
+        now = next;
+        if (haveMovesEnded) {
+            moved();
+        }
+    }
+
+    private void moved() {
+        movedIndex = now.image().index();
+        movedMs = now.nowMs();
+        nextPlanMs = movedMs;
+    }
+
+    void gaveUp(Step step) {
+        givenUp.putIfAbsent(step.faultyBroker(), "The move of " + step.partition() + " was given up. " + step.reason());
+        batches.clear();
+    }
+
+    void raisedRate(long used, long rate) {
+        raisedRate = Optional.of("New records alone need " + new Size(used) + "/s, so the moves would not finish at "
+                + new Size(job().bytesPerSecond()) + "/s. The throttle is " + new Size(rate) + "/s while that lasts.");
+    }
+
+    /** The last action may or may not have been committed. */
+    void doubtful() {
+        elected.removeIf(name -> !hasPreferredLeader(name));
+        configured.clear();
+    }
+
+    MoverAction decide(boolean areRepairsWaiting) {
+        var planner = new JobPlanner(
+                task,
+                now.reassignments().moves(),
+                move -> now.partition(move.partition()).isr(),
+                now::isUp);
+        waitingFor = Optional.empty();
+        if (!planner.awaitedFirst().isEmpty() || areRepairsWaiting) {
+            awaited = planner.awaitedFirst();
+            moved();
+            return MoverAction.NONE;
+        }
+        if (!silentBrokers().isEmpty() && now.nowMs() - movedMs < RETURN_MS) {
+            if (now.nowMs() - movedMs >= CopyProgress.STUCK_MS) {
+                waitForBrokers(silentBrokers(), "do not report their disks");
+            }
+            return MoverAction.NONE;
+        }
+        return batches.isEmpty() ? plan(planner) : begin(batches.remove(), planner);
+    }
+
+    private List<Integer> silentBrokers() {
+        return now.brokers(broker -> now.isUp(broker) && !answers(broker));
+    }
+
+    private boolean answers(int broker) {
+        return now.isUp(broker) && now.disks().hasReportedSince(broker, movedIndex);
+    }
+
+    private void waitForBrokers(List<Integer> brokers, String which) {
+        waitingFor = Optional.of(
+                "Waiting up to " + (RETURN_MS / 1_000) + " s for the brokers " + brokers + ", which " + which + " ...");
+    }
+
+    private MoverAction plan(JobPlanner planner) {
+        var away = now.brokers(broker -> job().expectedBrokers().contains(broker)
+                && broker != task.brokerId()
+                && !now.isUp(broker)
+                && !now.presence().isAwayFor(broker, RETURN_MS, now.nowMs()));
+        if (!away.isEmpty()) {
+            waitForBrokers(away, "went down");
+            // One that returns needs time for its first report.
+            moved();
+        }
+        if (!away.isEmpty() || now.nowMs() < nextPlanMs) {
+            return MoverAction.NONE;
+        }
+        nextPlanMs = now.nowMs() + REPLAN_MS;
+        var plan = planner.plan(layout());
+        if (!plan.isEmpty() && ++plans < MAX_PLANS) {
+            batches.addAll(MoveBatches.of(plan.moves()));
+            return begin(batches.remove(), planner);
+        }
+        awaited = now.reassignments().moves().stream()
+                .filter(move ->
+                        planner.awaitedLast().contains(move) || (isOwn(move) && !planner.replaces(move.partition())))
+                .toList();
+        return awaited.isEmpty() ? finish(obstacles(plan)) : MoverAction.NONE;
+    }
+
+    private Layout layout() {
+        var room = new DiskRoom(now);
+        var brokers = new ArrayList<BrokerState>();
+        for (var registered : now.image().cluster().brokers()) {
+            int broker = registered.id();
+            var all = room.allDisks(broker);
+            brokers.add(new BrokerState(
+                    broker,
+                    registered.rack(),
+                    answers(broker),
+                    !now.takesReplicas(broker) || givenUp.containsKey(broker),
+                    broker == task.brokerId(),
+                    all.freeBytes(),
+                    all.totalBytes(),
+                    room.openDisks(broker)));
+        }
+        return new Layout(brokers, now.partitions(name -> true));
+    }
+
+    /** Moves that the cluster has outdated, or that need a broker that is down now, are left to the next plan. */
+    private MoverAction begin(List<Move> batch, JobPlanner planner) {
+        var room = new DiskRoom(now);
+        var steps = new ArrayList<Step>();
+        for (var move : batch) {
+            if (isPossible(move, planner.replaces(move.partition()))) {
+                now.begin(new OwnMove(MoveCause.JOB, move, move.reason()), room).ifPresent(steps::add);
+            }
+        }
+        return new MoverAction.Reassign(steps);
+    }
+
+    /**
+     * A replacement may wait for a dead broker that the replaced move has waited for. Otherwise neither of two dead
+     * targets could be removed.
+     */
+    private boolean isPossible(Move move, boolean replaces) {
+        var partition = now.partition(move.partition());
+        return partition != null
+                && now.isUp(partition.leader())
+                && partition.isReassigning() == replaces
+                && partition.oldReplicas().equals(move.before())
+                && move.awaited(partition.isr()).stream()
+                        .allMatch(broker -> (answers(broker) && !givenUp.containsKey(broker))
+                                || (replaces && partition.replicas().contains(broker)));
+    }
+
+    private List<Plan.Obstacle> obstacles(Plan plan) {
+        var obstacles = new ArrayList<Plan.Obstacle>();
+        // The other kinds have reached their goal if other brokers have taken the replicas.
+        if (task.kind() == MoveTask.Kind.BALANCE
+                || !plan.isEmpty()
+                || !plan.obstacles().isEmpty()) {
+            givenUp.forEach((broker, reason) -> obstacles.add(new Plan.Obstacle("broker " + broker, reason)));
+            silentBrokers()
+                    .forEach(broker ->
+                            obstacles.add(new Plan.Obstacle("broker " + broker, "It does not report its disks.")));
+        }
+        if (!plan.isEmpty()) {
+            obstacles.add(new Plan.Obstacle(
+                    Move.names(plan.moves()),
+                    "A leader or a broker is missing, or the cluster keeps changing. Run the command again."));
+        }
+        obstacles.addAll(plan.obstacles());
+        return obstacles;
+    }
+
+    private MoverAction finish(List<Plan.Obstacle> obstacles) {
+        nextPlanMs = now.nowMs();
+        for (var topic : task.topicsToConfigure()) {
+            int wanted = task.minInsyncReplicas(now.minInsyncReplicas(topic));
+            if (obstacles.isEmpty()
+                    && now.image().topics().byName(topic) != null
+                    && wanted != now.minInsyncReplicas(topic)) {
+                if (configured.add(topic)) {
+                    return new MoverAction.SetMinInsyncReplicas(topic, wanted);
+                }
+                obstacles.add(new Plan.Obstacle(topic, "The controller refuses min.insync.replicas=" + wanted + "."));
+            }
+        }
+        var due = now
+                .partitions(name -> task.includes(name.topic()) && !hasPreferredLeader(name) && !elected.contains(name))
+                .stream()
+                .filter(partition ->
+                        partition.inSync().contains(partition.replicas().get(0)))
+                .limit(ELECTIONS_AT_ONCE)
+                .map(PartitionState::id)
+                .toList();
+        if (elected.addAll(due)) {
+            return new MoverAction.ElectPreferred(due);
+        }
+        var ended = job().toRecord(MoveJobState.ENDED)
+                .elected((int) elected.stream().filter(this::hasPreferredLeader).count());
+        return new MoverAction.StoreRecords(List.of(ended.obstacles(stored(obstacles))));
+    }
+
+    private boolean hasPreferredLeader(TopicPartition name) {
+        var partition = now.partition(name);
+        return partition != null && partition.leader() == partition.replicas().get(0);
+    }
+
+    private static List<StoredObstacle> stored(List<Plan.Obstacle> obstacles) {
+        var stored = new ArrayList<StoredObstacle>();
+        obstacles.stream()
+                .limit(MAX_OBSTACLES)
+                .forEach(each ->
+                        stored.add(new StoredObstacle().subject(each.subject()).reason(each.reason())));
+        if (obstacles.size() > MAX_OBSTACLES) {
+            stored.add(new StoredObstacle()
+                    .subject((obstacles.size() - MAX_OBSTACLES) + " more")
+                    .reason("The command lists them with --json and without --yes."));
+        }
+        return stored;
+    }
+
+    private boolean isOwn(Move move) {
+        var own = now.reassignments().own(move.partition());
+        return own != null && own.cause() == MoveCause.JOB;
+    }
+
+    JobProgress progress() {
+        var moves = now.reassignments().moves();
+        var own = moves.stream().filter(this::isOwn).toList();
+        var others = moves.stream()
+                .filter(new HashSet<>(awaited)::contains)
+                .filter(move -> !isOwn(move))
+                .toList();
+        var notices = new ArrayList<>(givenUp.values());
+        raisedRate.ifPresent(notices::add);
+        waitingFor.ifPresent(notices::add);
+        notices.addAll(progress.hindrances(own));
+        if (own.isEmpty() && !others.isEmpty()) {
+            notices.add("Waiting for reassignments that somebody else began: " + Move.names(others) + " ...");
+        }
+        progress.hindrances(others)
+                .forEach(reason -> notices.add(
+                        reason + " Kafka's kafka-reassign-partitions.sh --cancel ends the moves of others."));
+        var watched = own.isEmpty() ? others : own;
+        var ahead = batches.stream().flatMap(List::stream).toList();
+        return new JobProgress(
+                id,
+                watched.isEmpty() ? 0 : watched.size() + ahead.size(),
+                watched.stream().mapToLong(progress::bytesCopied).sum(),
+                watched.stream().mapToLong(progress::bytesLeft).sum()
+                        + ahead.stream().mapToLong(Move::bytes).sum(),
+                now.throttle(own),
+                List.copyOf(notices));
+    }
+}
