@@ -108,6 +108,29 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
           description: "Raise LimitNOFILE or `ulimit -n`; see docs/reference/limits.md."
 
+      - alert: ReplicaMovesStall
+        expr: barnabas_balance_stalled_moves > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} reassignments copy nothing"
+          description: "The logs of their new brokers say why. kafka-reassign-partitions.sh lists and cancels them."
+
+      - alert: ReplicaMovesGivenUp
+        expr: sum without (cause, event) (increase(barnabas_balance_events_total{event="given_up"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has given up moves of replicas"
+          description: "Their target was down, too full, or copied nothing. The log of this controller names it."
+
+      - alert: BalanceBlocked
+        expr: barnabas_balance_state{state="blocked"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The automatic balance cannot repair or move replicas"
+          description: "The log of {{ $labels.instance }} says why; see docs/reference/clusters.md."
+
       - alert: CertificateExpires
         expr: barnabas_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400 # adjust
         for: 10m

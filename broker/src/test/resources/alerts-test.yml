@@ -85,3 +85,35 @@ tests:
             exp_annotations:
               summary: SSL on a cannot use its changed keystore or truststore
               description: It still uses the old ones, but would not start again. Its log says what is wrong.
+
+  - name: moves stall, and some are given up
+    interval: 1m
+    input_series:
+      - {series: 'barnabas_balance_stalled_moves{instance="a"}', values: "0x20 2x20"}
+      - {series: 'barnabas_balance_events_total{instance="a",cause="job",event="given_up"}', values: "0x20 3x20"}
+      - {series: 'barnabas_balance_state{instance="a",state="blocked"}', values: "0x20 1x20"}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ReplicaMovesStall}
+      - {eval_time: 20m, alertname: ReplicaMovesGivenUp}
+      - {eval_time: 20m, alertname: BalanceBlocked}
+      - eval_time: 40m
+        alertname: ReplicaMovesStall
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: 2 reassignments copy nothing
+              description: The logs of their new brokers say why. kafka-reassign-partitions.sh lists and cancels them.
+      - eval_time: 40m
+        alertname: ReplicaMovesGivenUp
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: a has given up moves of replicas
+              description: Their target was down, too full, or copied nothing. The log of this controller names it.
+      - eval_time: 40m
+        alertname: BalanceBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, state: blocked}
+            exp_annotations:
+              summary: The automatic balance cannot repair or move replicas
+              description: The log of a says why; see docs/reference/clusters.md.

@@ -149,7 +149,7 @@ final class BrokerFates {
         }
     }
 
-    private void free(int id) {
+    void free(int id) {
         if (foreignBytes.remove(id) != null) {
             events.log("node " + id + ": the disk has space again");
         }
