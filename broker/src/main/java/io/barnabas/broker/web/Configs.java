@@ -23,7 +23,7 @@ final class Configs {
                     }
                     default -> throw new IllegalArgumentException("The type must be topic or broker.");
                 };
-        var described = new ConfigAdmin(client)
+        var described = client.configs()
                 .describe(type, List.of(parameters.text("name")), true)
                 .get(0);
         return Answer.of(

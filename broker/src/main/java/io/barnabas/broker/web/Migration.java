@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.MirrorAdmin;
 import io.barnabas.broker.mirror.CopyProgress;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -76,9 +77,9 @@ final class Migration {
                 "lastSyncMs",
                 newest.lastSyncMs() < 0 ? null : newest.lastSyncMs(),
                 "bytesPerSecond",
-                bytesPerSecond(responses.values()),
+                MirrorAdmin.bytesPerSecond(responses.values()),
                 "secondsLeft",
-                allLed ? secondsLeft(responses.values()) : null,
+                allLed ? MirrorAdmin.secondsLeft(responses.values()) : null,
                 "problems",
                 problems,
                 "topics",
@@ -100,23 +101,6 @@ final class Migration {
 
     private static Collection<LedPartition> partitionsOf(MirrorTopic topic, Map<Uuid, Map<Integer, LedPartition>> led) {
         return led.get(topic.topicId()).values();
-    }
-
-    private static long bytesPerSecond(Collection<DescribeMirrorResponse> responses) {
-        return responses.stream()
-                .mapToLong(DescribeMirrorResponse::bytesPerSecond)
-                .sum();
-    }
-
-    /** The slowest broker decides. Null if one that copies cannot tell. */
-    private static Long secondsLeft(Collection<DescribeMirrorResponse> responses) {
-        var times = responses.stream()
-                .filter(response -> response.topics().stream()
-                        .anyMatch(topic -> topic.state() == MirrorTopicState.COPYING.code()
-                                && !topic.led().isEmpty()))
-                .mapToLong(DescribeMirrorResponse::secondsLeft)
-                .summaryStatistics();
-        return times.getCount() == 0 || times.getMin() < 0 ? null : times.getMax();
     }
 
     private static List<Object> topics(List<MirrorTopic> topics, Map<Uuid, Map<Integer, LedPartition>> led) {

@@ -306,7 +306,14 @@ final class SimulatedQuorum {
 
         @Override
         public QuorumState describe() {
-            return new QuorumState(knownLeader, knownTerm, voters, List.of(), applied, applied, Map.of());
+            Map<Integer, QuorumState.Follower> followers = new HashMap<>();
+            for (var other : members.values()) {
+                if (leader == this && other != this && other.isAwake() && network.isWhole(nodeId, other.nodeId)) {
+                    followers.put(
+                            other.nodeId, new QuorumState.Follower(other.applied, events.nowMs(), events.nowMs()));
+                }
+            }
+            return new QuorumState(knownLeader, knownTerm, voters, List.of(), applied, applied, followers);
         }
 
         @Override

@@ -94,7 +94,7 @@ final class SteppedCommand implements AutoCloseable {
     boolean run(Consumer<Migration> command, Event atThatStep) {
         event = atThatStep;
         var silence = proxy(Output.class, (any, method, arguments) -> null);
-        command.accept(new Migration(connect(clusters.target().servers()), this::connect, clock, silence));
+        command.accept(new Migration(connect(clusters.target().servers()), this::connect, silence));
         return atStep != null;
     }
 

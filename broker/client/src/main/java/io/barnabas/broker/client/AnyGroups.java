@@ -36,12 +36,12 @@ public final class AnyGroups {
     }
 
     public List<ListedGroup> list() {
-        return new GroupAdmin(client).listAll();
+        return client.groups().listAll();
     }
 
     /** Describes a group of any kind; empty if there is none with this id. */
     public Optional<GroupDescription> describe(String id) {
-        return ifFound(() -> new GroupAdmin(client).describe(id))
+        return ifFound(() -> client.groups().describe(id))
                 .filter(group -> !group.state().equals("Dead"))
                 .or(() -> ifFound(() -> shareGroup(id)))
                 .or(() -> ifFound(() -> streamsGroup(id)));

@@ -10,4 +10,12 @@ public interface ClientClock {
 
     /** Whether the user has asked the command to end. */
     boolean isInterrupted();
+
+    /** Like {@link #pause}, for callers that end at an interruption. */
+    default void sleep(long ms) throws InterruptedException {
+        pause(ms);
+        if (isInterrupted()) {
+            throw new InterruptedException();
+        }
+    }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import io.barnabas.protocol.message.DescribeConfigsRequest;
 import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
@@ -108,6 +109,13 @@ public final class ConfigAdmin {
         var results = ask(type, names, describeRequest(type, names, key));
         results.forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
         return valuesIn(results, key);
+    }
+
+    /** Those settings of one resource that have a value, by key. */
+    public Map<String, String> settings(Type type, String name) {
+        return describe(type, List.of(name), false).get(0).configs().stream()
+                .filter(config -> config.value() != null)
+                .collect(Collectors.toMap(config -> config.name(), config -> config.value(), (first, last) -> last));
     }
 
     /** Like {@link #values}, for resources that have been described. */

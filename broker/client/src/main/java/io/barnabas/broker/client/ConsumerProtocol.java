@@ -1,11 +1,8 @@
 package io.barnabas.broker.client;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -49,14 +46,13 @@ final class ConsumerProtocol {
     }
 
     static byte[] assignment(List<TopicPartition> partitions) {
-        Map<String, ConsumerProtocolAssignment.TopicPartition> topics = new LinkedHashMap<>();
-        for (var partition : partitions) {
-            topics.computeIfAbsent(
-                            partition.topic(), name -> new ConsumerProtocolAssignment.TopicPartition().topic(name))
-                    .partitions()
-                    .add(partition.partition());
-        }
-        return write(new ConsumerProtocolAssignment().assignedPartitions(new ArrayList<>(topics.values())));
+        var topics = PartitionRequests.byTopic(
+                partitions,
+                TopicPartition::partition,
+                (name, indexes) -> new ConsumerProtocolAssignment.TopicPartition()
+                        .topic(name)
+                        .partitions(indexes));
+        return write(new ConsumerProtocolAssignment().assignedPartitions(topics));
     }
 
     /** The partitions in an assignment; empty if it is malformed. A member that the leader has left out gets no bytes. */

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import io.barnabas.protocol.message.AlterMirrorResponse;
 import io.barnabas.protocol.message.DescribeMirrorRequest;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
+import io.barnabas.protocol.mirror.MirrorTopicState;
 
 /** Describes and changes the mirror of a cluster. Kafka, and releases without mirrors, hang up on these calls. */
 public record MirrorAdmin(Client client) {
@@ -24,5 +25,22 @@ public record MirrorAdmin(Client client) {
         AlterMirrorResponse response = client.ask(change.request().sourceClusterId(sourceClusterId));
         Client.check(response.errorCode(), response.errorMessage());
         return response;
+    }
+
+    public static long bytesPerSecond(Collection<DescribeMirrorResponse> responses) {
+        return responses.stream()
+                .mapToLong(DescribeMirrorResponse::bytesPerSecond)
+                .sum();
+    }
+
+    /** The slowest broker decides. Null if one that copies cannot tell. */
+    public static Long secondsLeft(Collection<DescribeMirrorResponse> responses) {
+        var times = responses.stream()
+                .filter(response -> response.topics().stream()
+                        .anyMatch(topic -> topic.state() == MirrorTopicState.COPYING.code()
+                                && !topic.led().isEmpty()))
+                .mapToLong(DescribeMirrorResponse::secondsLeft)
+                .summaryStatistics();
+        return times.getCount() == 0 || times.getMin() < 0 ? null : times.getMax();
     }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,17 +83,16 @@ public final class PartitionAdmin {
 
     /** The offsets at a time (see {@link Topics#offsets}) of the partitions whose leaders answer at the first attempt. */
     public Map<TopicPartition, Long> offsetsNow(Collection<TopicPartition> partitions, long time) {
-        Map<TopicPartition, Long> times = new LinkedHashMap<>();
-        partitions.forEach(partition -> times.put(partition, time));
-        return offsets(times, false, 0).found();
+        return offsets(partitions, time, false, 0).found();
     }
 
-    AdminResults<TopicPartition, Long> offsets(Map<TopicPartition, Long> times, boolean committed, long retryMs) {
+    AdminResults<TopicPartition, Long> offsets(
+            Collection<TopicPartition> partitions, long time, boolean committed, long retryMs) {
         var offsets = driver.<Long, ListOffsetsResponse>run(
-                times.keySet(),
+                partitions,
                 ALL_AT_ONCE,
                 retryMs,
-                some -> PartitionRequests.listOffsets(some, times::get, any -> PartitionRequests.NO_EPOCH, committed),
+                some -> PartitionRequests.listOffsets(some, any -> time, any -> PartitionRequests.NO_EPOCH, committed),
                 (asked, response, results) -> PartitionRequests.readOffsets(response, results));
         offsets.takeFailed(ErrorCode.NETWORK_EXCEPTION)
                 .forEach(silent -> offsets.failed().put(silent, ErrorCode.LEADER_NOT_AVAILABLE));

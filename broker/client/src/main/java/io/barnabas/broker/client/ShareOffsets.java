@@ -1,8 +1,6 @@
 package io.barnabas.broker.client;
 
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -77,15 +75,15 @@ public final class ShareOffsets {
 
     /** Lets a group without members start again at these offsets. It forgets which later records were finished. */
     public void alter(Map<TopicPartition, Long> offsets) {
-        Map<String, AlterShareGroupOffsetsRequestTopic> topics = new LinkedHashMap<>();
-        offsets.forEach((partition, offset) -> topics.computeIfAbsent(
-                        partition.topic(), name -> new AlterShareGroupOffsetsRequestTopic().topicName(name))
-                .partitions()
-                .add(new AlterShareGroupOffsetsRequestPartition()
-                        .partitionIndex(partition.partition())
-                        .startOffset(offset)));
+        var topics = PartitionRequests.byTopic(
+                offsets.keySet(),
+                each -> new AlterShareGroupOffsetsRequestPartition()
+                        .partitionIndex(each.partition())
+                        .startOffset(offsets.get(each)),
+                (name, parts) ->
+                        new AlterShareGroupOffsetsRequestTopic().topicName(name).partitions(parts));
         AlterShareGroupOffsetsResponse response = client.askCoordinator(
-                group, new AlterShareGroupOffsetsRequest().groupId(group).topics(new ArrayList<>(topics.values())));
+                group, new AlterShareGroupOffsetsRequest().groupId(group).topics(topics));
         Client.check(response.errorCode(), response.errorMessage());
         for (var topic : response.responses()) {
             topic.partitions().forEach(partition -> Client.check(partition.errorCode(), partition.errorMessage()));

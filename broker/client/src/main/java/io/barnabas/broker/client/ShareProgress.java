@@ -49,7 +49,7 @@ public record ShareProgress(
             member.assignment().forEach(partition -> readers.merge(partition, 1, Integer::sum));
         }
         readers.keySet().forEach(partition -> stored.putIfAbsent(partition, ShareOffsets.Stored.UNKNOWN));
-        var ends = new PartitionAdmin(client, topics).offsetsNow(stored.keySet(), Topics.LATEST);
+        var ends = topics.offsetsNow(stored.keySet(), Topics.LATEST);
         var reports = reports(client, group.id(), stored.keySet());
         var all = new ArrayList<ShareProgress>();
         stored.forEach((partition, offsets) -> {

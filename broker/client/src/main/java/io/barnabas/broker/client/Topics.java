@@ -3,7 +3,6 @@ package io.barnabas.broker.client;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,24 +129,13 @@ public final class Topics {
     }
 
     /**
-     * Looks up offsets.
+     * Looks up offsets, and throws unless all are found.
      *
      * @param time milliseconds since 1970, {@link #EARLIEST} or {@link #LATEST}
      * @return the offset of the first record that is not older; −1 if there is none
      */
     public Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, long time) {
-        Map<TopicPartition, Long> times = new LinkedHashMap<>();
-        partitions.forEach(partition -> times.put(partition, time));
-        return offsets(times, false);
-    }
-
-    /**
-     * Looks up offsets with a time for each partition, and throws unless all are found.
-     *
-     * @param committed whether the end of a partition means its last stable offset
-     */
-    public Map<TopicPartition, Long> offsets(Map<TopicPartition, Long> times, boolean committed) {
-        var offsets = offsetsOrErrors(times, committed);
+        var offsets = offsetsOrErrors(partitions, time, false);
         if (offsets.failed().isEmpty()) {
             return offsets.found();
         }
@@ -162,14 +150,19 @@ public final class Topics {
                 error, "The offsets of " + offsets.failed().keySet() + " were not found: " + error.message());
     }
 
-    /** Looks up offsets, and retries until the client's time is over for partitions whose leader does not answer. */
-    public AdminResults<TopicPartition, Long> offsetsOrErrors(Map<TopicPartition, Long> times, boolean committed) {
-        return new PartitionAdmin(client, this).offsets(times, committed, client.retryMs());
+    /**
+     * Looks up offsets, and retries until the client's time is over for partitions whose leader does not answer.
+     *
+     * @param committed whether the end of a partition means its last stable offset
+     */
+    public AdminResults<TopicPartition, Long> offsetsOrErrors(
+            Collection<TopicPartition> partitions, long time, boolean committed) {
+        return new PartitionAdmin(client, this).offsets(partitions, time, committed, client.retryMs());
     }
 
-    /** Looks up offsets in one attempt. A partition without a leader fails at once. */
-    public AdminResults<TopicPartition, Long> offsetsNow(Map<TopicPartition, Long> times, boolean committed) {
-        return new PartitionAdmin(client, this).offsets(times, committed, 0);
+    /** See {@link PartitionAdmin#offsetsNow}. */
+    public Map<TopicPartition, Long> offsetsNow(Collection<TopicPartition> partitions, long time) {
+        return new PartitionAdmin(client, this).offsetsNow(partitions, time);
     }
 
     void forget(String name) {

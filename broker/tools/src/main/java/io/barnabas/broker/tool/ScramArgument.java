@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.security.users.ScramRecords;
-import io.barnabas.broker.tool.StorageTool.Refusal;
+import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 
 /**

@@ -23,6 +23,7 @@ import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.cluster.Joining;
 import io.barnabas.broker.tool.cluster.LocalNode;
+import io.barnabas.broker.tool.launch.Refusal;
 import io.barnabas.broker.tool.launch.Usage;
 import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.broker.tool.terminal.Subcommands;
@@ -59,13 +60,6 @@ public final class StorageTool {
     private static final int LEVEL_WITH_ELR = 23;
 
     private static final int LEVEL_WITH_SCRAM = 11;
-
-    /** Ends a command with one sentence and exit code 1. */
-    static final class Refusal extends RuntimeException {
-        Refusal(String message) {
-            super(message);
-        }
-    }
 
     private StorageTool() {}
 
@@ -104,7 +98,7 @@ public final class StorageTool {
         } catch (Mistake e) {
             COMMANDS.printMistake(e.getMessage(), err);
             return 1;
-        } catch (Refusal | io.barnabas.broker.tool.launch.Refusal | ConfigException e) {
+        } catch (Refusal | ConfigException e) {
             err.println(e.getMessage());
             return 1;
         }

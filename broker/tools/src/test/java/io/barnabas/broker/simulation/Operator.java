@@ -143,7 +143,6 @@ final class Operator {
             command.accept(new Migration(
                     new SimulatedClusterChannel(time, process, () -> target).client(process),
                     servers -> new SimulatedClusterChannel(time, process, () -> source).client(process),
-                    process,
                     process));
             return Optional.empty();
         } catch (ApiException e) {

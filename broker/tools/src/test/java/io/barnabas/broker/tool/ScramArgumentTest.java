@@ -2,6 +2,7 @@ package io.barnabas.broker.tool;
 
 import io.barnabas.broker.client.security.Scram;
 import io.barnabas.broker.security.users.ScramRecords;
+import io.barnabas.broker.tool.launch.Refusal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,8 +55,8 @@ class ScramArgumentTest {
             SCRAM-SHA-256=[name=a,password=hunter2,iterations=16385]  | must be <= 16384
             """)
     void explainsMistakesWithoutShowingThePassword(String argument, String explanation) {
-        var message = assertThrows(StorageTool.Refusal.class, () -> ScramArgument.parse(argument))
-                .getMessage();
+        var message =
+                assertThrows(Refusal.class, () -> ScramArgument.parse(argument)).getMessage();
 
         assertTrue(message.contains(explanation), message);
         assertFalse(message.contains("hunter2"), message);

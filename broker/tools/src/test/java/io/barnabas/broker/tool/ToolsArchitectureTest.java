@@ -3,11 +3,16 @@ package io.barnabas.broker.tool;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.barnabas.broker.client.Client;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -42,5 +47,23 @@ class ToolsArchitectureTest {
                                 "io.barnabas.broker.text..",
                                 "io.barnabas.broker.tool..")))
                 .check(classes);
+    }
+
+    /** The rehearsal exists to send raw requests, so that the JVM archives the classes that answer them. */
+    @Test
+    void toolsAndPageBuildNoRequests() {
+        var request = nameMatching("io\\.barnabas\\.protocol\\.message\\.\\w+Request");
+        var rule = noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.tool\\.(Rehearsal|cluster\\.Upgrade)")
+                .should()
+                .callCodeUnitWhere(target(owner(request)))
+                .orShould()
+                .callMethodWhere(target(owner(type(Client.class))).and(target(nameMatching("ask.*|channel"))));
+        rule.check(classes);
+        rule.check(new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("-tests.jar"))
+                .importPackages("io.barnabas.broker.web"));
     }
 }

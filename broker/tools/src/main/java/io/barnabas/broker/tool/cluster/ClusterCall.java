@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.balance.MoveOptions;
 import io.barnabas.broker.tool.launch.Invocation;
@@ -28,11 +30,13 @@ final class ClusterCall implements AutoCloseable {
 
     private final Options options;
     private final Invocation invocation;
+    private final ClientPlatform platform;
     private Target target;
     private ClientSecurity security;
     private Client client;
 
-    ClusterCall(Options options, Invocation invocation) {
+    ClusterCall(Options options, Invocation invocation, ClientPlatform platform) {
+        this.platform = platform;
         this.options = options;
         this.invocation = invocation;
     }
@@ -43,6 +47,10 @@ final class ClusterCall implements AutoCloseable {
 
     Invocation invocation() {
         return invocation;
+    }
+
+    ClientClock clock() {
+        return platform.clock(() -> false);
     }
 
     Streams streams() {
@@ -105,7 +113,7 @@ final class ClusterCall implements AutoCloseable {
     Client client() {
         if (client == null) {
             target().local().ifPresent(cluster -> new NodeProcesses(cluster, invocation).needOneRunning());
-            client = new Client(target().bootstrap(), "barnabas", Client.Limits.patient(0, RETRY_MS), security());
+            client = platform.connect(target().bootstrap(), "barnabas", Client.Limits.patient(0, RETRY_MS), security());
             client.onLongWait(invocation.err()::println);
             var answering = client.metadata(List.of(), false).clusterId();
             if (target().local()
@@ -124,14 +132,14 @@ final class ClusterCall implements AutoCloseable {
     ClusterState state() {
         var local = target().local();
         if (local.isEmpty()) {
-            return new ClusterQuestions(Map.of(), security(), id -> null, invocation.err()::println)
+            return new ClusterQuestions(platform, Map.of(), security(), id -> null, invocation.err()::println)
                     .ask(target().bootstrap());
         }
         var nodes = new NodeProcesses(local.get(), invocation);
         nodes.needOneRunning();
         var addresses = local.get().addresses(target().file().protocol());
         try {
-            return new ClusterQuestions(addresses, security(), nodes::age, invocation.err()::println)
+            return new ClusterQuestions(platform, addresses, security(), nodes::age, invocation.err()::println)
                     .ask(List.copyOf(addresses.values()));
         } catch (ApiException e) {
             throw e.error() == ErrorCode.BROKER_NOT_AVAILABLE ? withElectorate(e, local.get(), nodes) : e;
@@ -139,15 +147,16 @@ final class ClusterCall implements AutoCloseable {
     }
 
     /** A node serves no clients until a controller is active, but its own controller answers. */
-    private static ApiException withElectorate(ApiException silence, LocalCluster cluster, NodeProcesses nodes) {
+    private ApiException withElectorate(ApiException silence, LocalCluster cluster, NodeProcesses nodes) {
         var alive = cluster.nodes().stream().filter(nodes::isAlive).toList();
         var sentences = new ArrayList<>(List.of(silence.getMessage()));
         if (!alive.isEmpty()) {
             sentences.add(
                     "These nodes run, and may be starting or waiting for a controller: " + Report.ids(alive) + ".");
         }
-        sentences.addAll(ClusterQuestions.electorate(new LocalVoters(cluster).openAddresses(), ClientSecurity.NONE)
-                .sentences(false));
+        sentences.addAll(
+                ClusterQuestions.electorate(platform, new LocalVoters(cluster).openAddresses(), ClientSecurity.NONE)
+                        .sentences(false));
         return new ApiException(silence.error(), String.join("\n", sentences));
     }
 

@@ -10,35 +10,22 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientPlatform;
+import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.protocol.message.DescribeClusterRequest;
-import io.barnabas.protocol.message.DescribeClusterResponse;
-import io.barnabas.protocol.message.DescribeConfigsRequest;
-import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
-import io.barnabas.protocol.message.DescribeConfigsResponse;
-import io.barnabas.protocol.message.DescribeLogDirsRequest;
-import io.barnabas.protocol.message.DescribeLogDirsResponse;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
-import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
-import io.barnabas.protocol.message.ListOffsetsRequest;
-import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
-import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
-import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
-import io.barnabas.protocol.message.NodeReportRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
 
 /** Finds out the state of a cluster with requests that any Kafka client may send, and NodeReport if votes are in doubt. */
@@ -51,21 +38,12 @@ final class ClusterQuestions {
     /** A controller that has not fetched metadata for this long does not work. */
     private static final long SILENCE_MS = 5_000;
 
-    private static final int PAUSE_MS = 200;
-
-    /** The first version of DescribeCluster that tells of brokers that do not run. */
-    private static final int TELLS_FENCED_BROKERS = 2;
-
-    private static final byte TOPIC = 2;
-    /** With this replica id, every replica returns its log end offset, not only the leader. */
-    private static final int DEBUGGING_CONSUMER = -2;
-
-    private static final long LATEST = -1;
     private static final String MIN_INSYNC = "min.insync.replicas";
 
     /** The nodes by id; further nodes are added when a broker's response names them. */
     private final Map<Integer, HostPort> addresses;
 
+    private final ClientPlatform platform;
     private final ClientSecurity security;
     private final IntFunction<Duration> ages;
     private final Consumer<String> notices;
@@ -75,10 +53,12 @@ final class ClusterQuestions {
      * @param notices gets a sentence for the user if a node takes long to answer
      */
     ClusterQuestions(
+            ClientPlatform platform,
             Map<Integer, HostPort> addresses,
             ClientSecurity security,
             IntFunction<Duration> ages,
             Consumer<String> notices) {
+        this.platform = platform;
         this.security = security;
         this.addresses = new TreeMap<>(addresses);
         this.ages = ages;
@@ -103,7 +83,7 @@ final class ClusterQuestions {
         var first = new CompletableFuture<HostPort>();
         var failures = new ConcurrentLinkedQueue<ApiException>();
         var attempts = bootstrap.stream()
-                .map(address -> meanwhile(() -> {
+                .map(address -> platform.meanwhile(() -> {
                     try (var broker = client(address)) {
                         broker.metadata(List.of(), false);
                         return first.complete(address);
@@ -127,23 +107,20 @@ final class ClusterQuestions {
         return first.join();
     }
 
-    private static <T> CompletableFuture<T> meanwhile(Supplier<T> question) {
-        return CompletableFuture.supplyAsync(question, task -> new Thread(task, "question").start());
-    }
-
     /** For questions to one node only. */
     private Client client(HostPort address) {
         return client(address, ANSWER_MS);
     }
 
     private Client client(HostPort address, int answerMs) {
-        var client = client(address, answerMs, security);
+        var client = client(platform, address, answerMs, security);
         client.onLongWait(notices);
         return client;
     }
 
-    private static Client client(HostPort address, int answerMs, ClientSecurity security) {
-        return new Client(List.of(address), "barnabas", new Client.Limits(0, 0, answerMs, Integer.MAX_VALUE), security);
+    private static Client client(ClientPlatform platform, HostPort address, int answerMs, ClientSecurity security) {
+        return platform.connect(
+                List.of(address), "barnabas", new Client.Limits(0, 0, answerMs, Integer.MAX_VALUE), security);
     }
 
     private ClusterState ask(Client broker, HostPort address) {
@@ -153,19 +130,17 @@ final class ClusterQuestions {
         var metadata = broker.metadata(null, false);
         var minInsync = minInsync(broker, metadata.topics());
         var unfenced = new ArrayList<Integer>();
-        DescribeClusterResponse cluster = broker.ask(new DescribeClusterRequest()
-                .includeFencedBrokers(broker.supports(ApiKey.DESCRIBE_CLUSTER, TELLS_FENCED_BROKERS)));
-        for (var node : cluster.brokers()) {
+        for (var node : broker.cluster().registeredOrRunning().brokers()) {
             addresses.put(node.brokerId(), new HostPort(node.host(), node.port()));
             if (!node.isFenced()) {
                 unfenced.add(node.brokerId());
             }
         }
 
-        var ends = new ConcurrentHashMap<Integer, Map<String, Long>>();
+        var ends = new ConcurrentHashMap<Integer, Map<TopicPartition, Long>>();
         Set<String> stored = ConcurrentHashMap.newKeySet();
         var answers = addresses.keySet().stream()
-                .map(id -> meanwhile(() -> node(id, unfenced.contains(id), metadata.topics(), ends, stored)))
+                .map(id -> platform.meanwhile(() -> node(id, unfenced.contains(id), metadata.topics(), ends, stored)))
                 .toList();
 
         int controller = -1;
@@ -194,7 +169,7 @@ final class ClusterQuestions {
         var nodes = answers.stream().map(CompletableFuture::join).toList();
         metadata.topics().forEach(topic -> stored.remove(topic.name()));
         refuseHidden(broker, stored);
-        if (controller >= 0 && lacksMajority(voters, nodes) && stepsDown(address)) {
+        if (controller >= 0 && lacksMajority(voters, nodes) && stepsDown(address, broker.retryFor(SILENCE_MS))) {
             controller = -1;
         }
         var electorate = Electorate.UNKNOWN;
@@ -202,7 +177,7 @@ final class ClusterQuestions {
             var answering = nodes.stream()
                     .filter(node -> node.status() != ClusterState.Status.DOWN)
                     .map(node -> addresses.get(node.id()));
-            electorate = electorate(answering.toList(), security);
+            electorate = electorate(platform, answering.toList(), security);
         }
         return new ClusterState(
                 nodes,
@@ -214,11 +189,11 @@ final class ClusterQuestions {
     }
 
     /** Asks nodes, or their controllers, whose votes an election needs. Nodes that do not answer are left out. */
-    static Electorate electorate(List<HostPort> nodes, ClientSecurity security) {
+    static Electorate electorate(ClientPlatform platform, List<HostPort> nodes, ClientSecurity security) {
         var reports = nodes.stream()
-                .map(address -> meanwhile(() -> {
-                    try (var node = client(address, CONTROLLER_MS, security)) {
-                        return node.<NodeReportResponse>ask(new NodeReportRequest().onlyVoters(true));
+                .map(address -> platform.meanwhile(() -> {
+                    try (var node = client(platform, address, CONTROLLER_MS, security)) {
+                        return node.reports().voters();
                     } catch (ApiException noAnswer) {
                         return new NodeReportResponse();
                     }
@@ -275,13 +250,11 @@ final class ClusterQuestions {
     }
 
     /** A controller calls itself active for a moment after it has lost the others, unless only we cannot reach them. */
-    private boolean stepsDown(HostPort address) {
-        long beganNanos = System.nanoTime();
+    private boolean stepsDown(HostPort address, RetryWindow looks) {
         while (quorum(address).errorCode() == ErrorCode.NONE.code()) {
-            if (System.nanoTime() - beganNanos > TimeUnit.MILLISECONDS.toNanos(SILENCE_MS)) {
+            if (!looks.another()) {
                 return false;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
         }
         return true;
     }
@@ -291,16 +264,19 @@ final class ClusterQuestions {
             int id,
             boolean isUnfenced,
             List<MetadataResponseTopic> topics,
-            Map<Integer, Map<String, Long>> ends,
+            Map<Integer, Map<TopicPartition, Long>> ends,
             Set<String> stored) {
         var address = addresses.get(id);
         var status = ClusterState.Status.DOWN;
         List<String> failedDirs = List.of();
         boolean cordoned = false;
-        try {
-            ends.put(id, logEnds(address, id, topics));
+        var replicas = topics.stream().flatMap(topic -> topic.partitions().stream()
+                .filter(partition -> partition.replicaNodes().contains(id))
+                .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex())));
+        try (var broker = client(address)) {
+            ends.put(id, broker.partitions().replicaEnds(replicas.toList()));
             status = isUnfenced ? ClusterState.Status.UP : ClusterState.Status.FENCED;
-            var dirs = logDirs(address);
+            var dirs = broker.cluster().logDirs();
             dirs.forEach(dir -> dir.topics().forEach(topic -> stored.add(topic.name())));
             failedDirs = dirs.stream()
                     .filter(dir -> dir.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code())
@@ -319,76 +295,27 @@ final class ClusterQuestions {
     /** The controllers; an error if none is active. */
     private DescribeQuorumResponse quorum(HostPort address) {
         try (var broker = client(address, CONTROLLER_MS)) {
-            return broker.ask(new DescribeQuorumRequest()
-                    .topics(List.of(new DescribeQuorumRequest.TopicData()
-                            .topicName("__cluster_metadata")
-                            .partitions(List.of(new DescribeQuorumRequest.PartitionData())))));
+            return broker.cluster().quorum();
         } catch (ApiException noAnswer) {
             return new DescribeQuorumResponse().errorCode(noAnswer.error().code());
         }
     }
 
-    private static Map<String, Integer> minInsync(Client broker, List<MetadataResponseTopic> topics) {
-        var request = new DescribeConfigsRequest()
-                .resources(topics.stream()
-                        .map(topic -> new DescribeConfigsResource()
-                                .resourceType(TOPIC)
-                                .resourceName(topic.name())
-                                .configurationKeys(List.of(MIN_INSYNC)))
-                        .toList());
-        DescribeConfigsResponse response = broker.ask(request);
-        var found = new HashMap<String, Integer>();
-        for (var topic : response.results()) {
-            refuseIf(topic.errorCode(), ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-            topic.configs().stream()
-                    .filter(config -> config.name().equals(MIN_INSYNC))
-                    .forEach(config -> found.put(topic.resourceName(), Integer.valueOf(config.value())));
-        }
-        return found;
-    }
-
-    /** The log end offsets of all replicas on a node, by partition. */
-    private Map<String, Long> logEnds(HostPort address, int node, List<MetadataResponseTopic> topics) {
-        var asked = new ArrayList<ListOffsetsTopic>();
-        for (var topic : topics) {
-            var partitions = topic.partitions().stream()
-                    .filter(partition -> partition.replicaNodes().contains(node))
-                    .map(partition -> new ListOffsetsPartition()
-                            .partitionIndex(partition.partitionIndex())
-                            .currentLeaderEpoch(-1)
-                            .timestamp(LATEST))
-                    .toList();
-            if (!partitions.isEmpty()) {
-                asked.add(new ListOffsetsTopic().name(topic.name()).partitions(partitions));
-            }
-        }
-        var ends = new HashMap<String, Long>();
-        try (var broker = client(address)) {
-            ListOffsetsResponse response = broker.ask(
-                    new ListOffsetsRequest().replicaId(DEBUGGING_CONSUMER).topics(asked));
-            for (var topic : response.topics()) {
-                topic.partitions().stream()
-                        .filter(partition -> partition.errorCode() == ErrorCode.NONE.code())
-                        .forEach(partition ->
-                                ends.put(topic.name() + "-" + partition.partitionIndex(), partition.offset()));
-            }
-        }
-        return ends;
-    }
-
-    private List<DescribeLogDirsResult> logDirs(HostPort address) {
-        try (var broker = client(address)) {
-            DescribeLogDirsResponse response = broker.ask(new DescribeLogDirsRequest().topics(null));
-            return response.results();
-        }
+    private static Map<String, String> minInsync(Client broker, List<MetadataResponseTopic> topics) {
+        var names = topics.stream().map(MetadataResponseTopic::name).toList();
+        var described = broker.configs().ofTopics(names, MIN_INSYNC).values();
+        described.forEach(topic -> refuseIf(topic.errorCode(), ErrorCode.TOPIC_AUTHORIZATION_FAILED));
+        return ConfigAdmin.valuesIn(described, MIN_INSYNC);
     }
 
     private static List<ClusterState.Partition> partitions(
-            List<MetadataResponseTopic> topics, Map<String, Integer> minInsync, Map<Integer, Map<String, Long>> ends) {
+            List<MetadataResponseTopic> topics,
+            Map<String, String> minInsync,
+            Map<Integer, Map<TopicPartition, Long>> ends) {
         var partitions = new ArrayList<ClusterState.Partition>();
         for (var topic : topics) {
             for (var partition : topic.partitions()) {
-                var name = topic.name() + "-" + partition.partitionIndex();
+                var name = new TopicPartition(topic.name(), partition.partitionIndex());
                 long leaderEnd =
                         ends.getOrDefault(partition.leaderId(), Map.of()).getOrDefault(name, 0L);
                 var lags = new HashMap<Integer, Long>();
@@ -400,11 +327,11 @@ final class ClusterQuestions {
                     }
                 }
                 partitions.add(new ClusterState.Partition(
-                        name,
+                        name.toString(),
                         partition.leaderId(),
                         partition.replicaNodes(),
                         partition.isrNodes(),
-                        minInsync.getOrDefault(topic.name(), 1),
+                        Integer.parseInt(minInsync.getOrDefault(topic.name(), "1")),
                         lags));
             }
         }

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.ClientClock;
+import io.barnabas.broker.client.Errors;
 import io.barnabas.broker.tool.balance.MoveJobNotice;
 import io.barnabas.broker.tool.restore.StrayReplica;
 import io.barnabas.protocol.ApiException;
@@ -16,7 +18,8 @@ import io.barnabas.protocol.ApiException;
  * @param waits whether to ask again as long as the answer may get better
  * @param dataOption see {@link ClusterState#lines}
  */
-record ClusterStatus(Report report, Optional<Integer> node, boolean waits, Optional<String> dataOption) {
+record ClusterStatus(
+        Report report, Optional<Integer> node, boolean waits, Optional<String> dataOption, ClientClock clock) {
     /** The exit code if the cluster responds but something is wrong. */
     private static final int NOT_WHOLE = 2;
 
@@ -30,7 +33,8 @@ record ClusterStatus(Report report, Optional<Integer> node, boolean waits, Optio
         call.target().local().ifPresent(cluster -> cluster.need(node));
         var report = call.report();
         var dataOption = call.target().local().map(cluster -> NodeProcesses.dataOption(cluster, call.invocation()));
-        int code = new ClusterStatus(report, node, call.options().has("--wait"), dataOption).show(call::state);
+        int code = new ClusterStatus(report, node, call.options().has("--wait"), dataOption, call.clock())
+                .show(call::state);
         // While nodes are down, further questions would only delay the report.
         if (code == 0 && node.isEmpty()) {
             MoveJobNotice.sentence(call.client()).ifPresent(report::note);
@@ -41,10 +45,10 @@ record ClusterStatus(Report report, Optional<Integer> node, boolean waits, Optio
 
     /** Returns the exit code. */
     int show(Supplier<ClusterState> ask) throws InterruptedException {
-        long beganNanos = System.nanoTime();
+        long endMs = clock.nowMs() + PATIENCE.toMillis();
         boolean hasTold = false;
         while (true) {
-            boolean mayWait = waits && System.nanoTime() - beganNanos < PATIENCE.toNanos();
+            boolean mayWait = waits && clock.nowMs() < endMs;
             String obstacle;
             try {
                 var state = ask.get();
@@ -53,7 +57,7 @@ record ClusterStatus(Report report, Optional<Integer> node, boolean waits, Optio
                 }
                 obstacle = node.flatMap(state::obstacleToRestart).orElse("Not all nodes are up and in sync.");
             } catch (ApiException e) {
-                if (!mayWait || !Membership.PASSING.contains(e.error())) {
+                if (!mayWait || !Errors.isTemporary(e.error())) {
                     throw e;
                 }
                 obstacle = e.getMessage().replace('\n', ' ');
@@ -62,7 +66,7 @@ record ClusterStatus(Report report, Optional<Integer> node, boolean waits, Optio
                 report.note(obstacle + " Waiting ...");
             }
             hasTold = true;
-            Thread.sleep(PAUSE_MS);
+            clock.sleep(PAUSE_MS);
         }
     }
 

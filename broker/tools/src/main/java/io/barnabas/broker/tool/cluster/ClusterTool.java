@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.tool.launch.Invocation;
 import io.barnabas.broker.tool.launch.Options;
@@ -39,6 +40,11 @@ public final class ClusterTool {
 
     /** Returns the exit code. */
     public static int run(List<String> words, Invocation invocation) throws IOException, InterruptedException {
+        return run(words, invocation, ClientPlatform.SYSTEM);
+    }
+
+    public static int run(List<String> words, Invocation invocation, ClientPlatform platform)
+            throws IOException, InterruptedException {
         if (words.isEmpty()) {
             invocation.err().print(Usage.of(COMMAND));
             return 1;
@@ -52,7 +58,7 @@ public final class ClusterTool {
         if (options.wantsHelp()) {
             return help(invocation);
         }
-        try (var call = new ClusterCall(options, invocation)) {
+        try (var call = new ClusterCall(options, invocation, platform)) {
             return action.work().run(call);
         } catch (ApiException e) {
             throw new Refusal(e.getMessage()

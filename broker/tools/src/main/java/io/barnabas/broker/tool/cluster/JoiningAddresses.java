@@ -15,8 +15,6 @@ import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.tool.launch.Refusal;
-import io.barnabas.protocol.message.DescribeQuorumRequest;
-import io.barnabas.protocol.message.DescribeQuorumResponse;
 
 /**
  * Compares the addresses in the file of a joining node with those that the cluster reports. It connects to none of
@@ -41,11 +39,7 @@ final class JoiningAddresses {
         this.warnings = warnings;
         members.brokers().forEach((id, text) -> Optional.ofNullable(HostPort.parse(text))
                 .ifPresent(address -> brokers.add(new Known(id, address))));
-        DescribeQuorumResponse quorum = client.ask(new DescribeQuorumRequest()
-                .topics(List.of(new DescribeQuorumRequest.TopicData()
-                        .topicName("__cluster_metadata")
-                        .partitions(List.of(new DescribeQuorumRequest.PartitionData())))));
-        for (var node : quorum.nodes()) {
+        for (var node : client.cluster().quorum().nodes()) {
             node.listeners()
                     .forEach(listener ->
                             controllers.add(new Known(node.nodeId(), new HostPort(listener.host(), listener.port()))));

@@ -26,15 +26,10 @@ record JoiningListeners(int broker, Map<String, String> settings) {
     static void check(BrokerConfig config, Client client, int broker, Consumer<String> warnings) {
         var settings = new HashMap<String, String>();
         try {
-            new ConfigAdmin(client)
-                            .describe(ConfigAdmin.Type.BROKER, List.of(Integer.toString(broker)), false)
-                            .get(0)
-                            .configs()
-                            .stream()
-                            .filter(setting ->
-                                    setting.value() != null && !setting.value().isBlank())
-                            .forEach(setting ->
-                                    settings.put(setting.name(), setting.value().toUpperCase(Locale.ROOT)));
+            client.configs()
+                    .settings(ConfigAdmin.Type.BROKER, Integer.toString(broker))
+                    .forEach((key, value) -> settings.put(key, value.toUpperCase(Locale.ROOT)));
+            settings.values().removeIf(String::isBlank);
         } catch (ApiException e) {
             warnings.accept("The settings of broker " + broker + " cannot be read (" + e.error() + "), so the listeners"
                     + " were not compared. The brokers of the cluster must use the listener "

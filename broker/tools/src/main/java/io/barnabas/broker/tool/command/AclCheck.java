@@ -160,15 +160,16 @@ final class AclCheck {
                 .findFirst()
                 .orElseThrow(() -> new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "No broker is running."));
         Map<String, String> settings = new HashMap<>();
-        new ConfigAdmin(client)
-                        .describe(ConfigAdmin.Type.BROKER, List.of(Integer.toString(broker.nodeId())), false)
-                        .get(0)
-                        .configs()
-                        .stream()
-                        .filter(config -> !ConfigAdmin.isDefault(config))
-                        .forEach(config -> settings.put(
-                                config.name(),
-                                config.value() == null ? null : config.value().trim()));
+        client
+                .configs()
+                .describe(ConfigAdmin.Type.BROKER, List.of(Integer.toString(broker.nodeId())), false)
+                .get(0)
+                .configs()
+                .stream()
+                .filter(config -> !ConfigAdmin.isDefault(config))
+                .forEach(config -> settings.put(
+                        config.name(),
+                        config.value() == null ? null : config.value().trim()));
         return settings;
     }
 

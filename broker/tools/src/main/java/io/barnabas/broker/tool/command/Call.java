@@ -9,6 +9,7 @@ import java.util.Set;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Json;
@@ -40,6 +41,7 @@ final class Call implements AutoCloseable {
     private final OptionSet options;
     private final List<String> words;
     private final Streams streams;
+    private final ClientPlatform platform;
     private final Set<String> explained = new HashSet<>();
     private ClientFile clientFile;
     private ClientSecurity security = ClientSecurity.NONE;
@@ -48,7 +50,8 @@ final class Call implements AutoCloseable {
     private Interruption interruption;
     private int exitCode;
 
-    Call(String command, OptionSet options, List<String> words, Streams streams) {
+    Call(String command, OptionSet options, List<String> words, Streams streams, ClientPlatform platform) {
+        this.platform = platform;
         this.command = command;
         this.options = options;
         this.words = words;
@@ -122,6 +125,10 @@ final class Call implements AutoCloseable {
         return streams;
     }
 
+    ClientPlatform platform() {
+        return platform;
+    }
+
     PrintStream out() {
         return streams.out();
     }
@@ -164,7 +171,7 @@ final class Call implements AutoCloseable {
             // bin/barnabas sets this after it has waited for the build of a broker that starts next.
             int connectMs = Integer.getInteger("barnabas.connect.ms", 0);
             var clientId = clientFile().get("client.id").orElse("barnabas");
-            client = new Client(bootstrap, clientId, Client.Limits.patient(connectMs, RETRY_MS), security);
+            client = platform.connect(bootstrap, clientId, Client.Limits.patient(connectMs, RETRY_MS), security);
             client.onLongWait(streams.err()::println);
         }
         return client;

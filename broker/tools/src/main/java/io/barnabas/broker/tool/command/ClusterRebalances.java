@@ -13,11 +13,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.RebalanceTables;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.ListGroupsRequest;
-import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
-import io.barnabas.protocol.message.NodeReportRequest;
-import io.barnabas.protocol.message.NodeReportResponse;
 import io.barnabas.protocol.message.NodeReportResponse.GroupRebalance;
 
 /** The groups of all brokers with their rebalances, from ListGroups and NodeReport. */
@@ -59,12 +55,8 @@ final class ClusterRebalances {
     }
 
     private void add(Client client, int broker, Optional<String> group) {
-        // A broker keeps only a limited number.
-        NodeReportResponse report = client.ask(
-                broker, new NodeReportRequest().groupId(group.orElse(null)).maxRebalances(Integer.MAX_VALUE));
-        Client.check(report.errorCode(), null);
-        rebalances.addAll(report.rebalances());
-        ListGroupsResponse groups = client.ask(broker, new ListGroupsRequest());
+        rebalances.addAll(client.reports().rebalances(broker, group.orElse(null)));
+        var groups = client.groups().listAt(broker);
         isComplete &= groups.errorCode() == ErrorCode.NONE.code();
         groups.groups().forEach(each -> listed.put(each.groupId(), each));
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.tool.terminal.Help;
 import io.barnabas.broker.tool.terminal.Streams;
@@ -45,11 +46,15 @@ public final class Commands {
      * @return the exit code: 0, or 1 after an error, which the standard error explains; 2 if the answer is no
      */
     public static int run(List<String> arguments, Streams raw) {
+        return run(arguments, raw, ClientPlatform.SYSTEM);
+    }
+
+    public static int run(List<String> arguments, Streams raw, ClientPlatform platform) {
         var streams = raw.escaping(arguments.get(0).equals("consume"));
         var family = family(arguments.get(0));
         var command = find(family, arguments);
         try {
-            return command == null ? overview(family, arguments, streams) : run(command, arguments, streams);
+            return command == null ? overview(family, arguments, streams) : run(command, arguments, streams, platform);
         } finally {
             streams.out().flush();
         }
@@ -88,7 +93,7 @@ public final class Commands {
                 .toList();
     }
 
-    private static int run(Command command, List<String> arguments, Streams streams) {
+    private static int run(Command command, List<String> arguments, Streams streams, ClientPlatform platform) {
         String problem;
         var parser = parser(command);
         try {
@@ -100,7 +105,7 @@ public final class Commands {
                 Help.print(parser, streams.out());
                 return 0;
             }
-            try (var call = new Call(command.name(), options, words(command, options), streams)) {
+            try (var call = new Call(command.name(), options, words(command, options), streams, platform)) {
                 return act(command, call);
             }
         } catch (OptionException e) {

@@ -149,12 +149,11 @@ final class ConfigCommands {
                             .map(running -> Integer.toString(running.nodeId()))
                             .toList()
                     : List.of(name(call));
-            var described = new ConfigAdmin(call.client())
-                    .describe(ConfigAdmin.Type.BROKER, broker, false).stream()
-                            .flatMap(result -> result.configs().stream())
-                            .filter(config -> config.configType() != UNKNOWN_TYPE)
-                            .map(DescribeConfigsResourceResult::name)
-                            .toList();
+            var described = call.client().configs().describe(ConfigAdmin.Type.BROKER, broker, false).stream()
+                    .flatMap(result -> result.configs().stream())
+                    .filter(config -> config.configType() != UNKNOWN_TYPE)
+                    .map(DescribeConfigsResourceResult::name)
+                    .toList();
             return described.isEmpty()
                     ? described
                     : Stream.concat(described.stream(), THROTTLES.stream()).toList();
@@ -228,14 +227,15 @@ final class ConfigCommands {
     }
 
     private static List<DescribeConfigsResourceResult> configs(Call call) {
-        return new ConfigAdmin(call.client())
+        return call.client()
+                .configs()
                 .describe(type(call), List.of(name(call)), false)
                 .get(0)
                 .configs();
     }
 
     private static void alter(Call call, Map<String, String> changes) {
-        new ConfigAdmin(call.client()).alter(type(call), name(call), changes);
+        call.client().configs().alter(type(call), name(call), changes);
         call.out().println("Changed " + String.join(", ", changes.keySet()) + ".");
     }
 }

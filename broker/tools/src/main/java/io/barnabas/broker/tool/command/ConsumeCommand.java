@@ -1,7 +1,6 @@
 package io.barnabas.broker.tool.command;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Map;
 import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.GroupMember;
 import io.barnabas.broker.client.GroupSettings;
+import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.PartitionReader;
 import io.barnabas.broker.client.ReaderSettings;
 import io.barnabas.broker.client.RecordSource;
@@ -153,22 +153,14 @@ final class ConsumeCommand {
     }
 
     private void findEnds(Collection<TopicPartition> partitions) {
-        Map<TopicPartition, Long> times = new HashMap<>();
-        partitions.stream()
-                .filter(partition -> !ends.containsKey(partition))
-                .forEach(partition -> times.put(partition, Topics.LATEST));
-        ends.putAll(call.topics().offsetsNow(times, false).found());
+        var unknown = partitions.stream().filter(partition -> !ends.containsKey(partition));
+        ends.putAll(call.topics().offsetsNow(unknown.toList(), Topics.LATEST));
     }
 
     private void begin() {
-        List<TopicPartition> partitions = new ArrayList<>();
-        for (var name : call.words()) {
-            for (var partition : call.topics().ready(name, false).partitions()) {
-                if (call.number(PARTITION).orElse(partition.partitionIndex()) == partition.partitionIndex()) {
-                    partitions.add(new TopicPartition(name, partition.partitionIndex()));
-                }
-            }
-        }
+        var topics = call.words().stream().map(name -> call.topics().ready(name, false));
+        var partitions = PartitionAdmin.partitionsOf(topics.toList());
+        call.number(PARTITION).ifPresent(only -> partitions.removeIf(partition -> partition.partition() != only));
         if (partitions.isEmpty()) {
             throw new IllegalArgumentException(
                     "There is no partition " + call.number(PARTITION).orElseThrow() + ".");

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.TreeSet;
 
 import io.barnabas.broker.client.AnyGroups;
-import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.OffsetReset;
+import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.ShareOffsets;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.text.Escapes;
@@ -114,13 +114,8 @@ final class GroupCommands {
         String to = call.value(TO)
                 .orElseThrow(() ->
                         new IllegalArgumentException("--to is required: it says where" + " the group continues."));
-        var partitions = new TreeSet<TopicPartition>();
-        for (var name : call.words().subList(1, call.words().size())) {
-            call.topics()
-                    .existing(name)
-                    .partitions()
-                    .forEach(partition -> partitions.add(new TopicPartition(name, partition.partitionIndex())));
-        }
+        var topics = call.words().stream().skip(1).map(call.topics()::existing);
+        var partitions = new TreeSet<>(PartitionAdmin.partitionsOf(topics.toList()));
         var reset = new OffsetReset(call.topics(), partitions, warning -> {});
         Position.check(
                 to,
@@ -167,7 +162,7 @@ final class GroupCommands {
     private static void delete(Call call) {
         for (var name : call.words()) {
             existing(call, name);
-            new GroupAdmin(call.client()).delete(name);
+            call.client().groups().delete(name);
             call.out().println("Deleted group " + name + ".");
         }
     }

@@ -1,12 +1,10 @@
 package io.barnabas.broker.tool.command;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.protocol.ApiException;
@@ -44,8 +42,9 @@ final class GroupConfigAdvice {
 
     private void checkGroup(String group) {
         // To describe the group would create __consumer_offsets in a new cluster, and wait for it.
-        var names = new GroupAdmin(call.client())
-                .listAll().stream().map(ListedGroup::groupId).toList();
+        var names = call.client().groups().listAll().stream()
+                .map(ListedGroup::groupId)
+                .toList();
         if (!names.contains(group)) {
             say("Note: The cluster lists no group " + group + ". The settings apply once it exists."
                     + Spelling.suggestion(group, names));
@@ -53,12 +52,12 @@ final class GroupConfigAdvice {
     }
 
     private void checkLetterTopic(String topic) {
-        var brokers = call.client().brokers();
+        var configs = call.client().configs();
+        var brokers = call.client().brokerIds();
         if (brokers.isEmpty()) {
             throw new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "No broker is running.");
         }
-        var broker =
-                values(ConfigAdmin.Type.BROKER, Integer.toString(brokers.get(0).nodeId()));
+        var broker = configs.settings(ConfigAdmin.Type.BROKER, Integer.toString(brokers.get(0)));
         var prefix = broker.getOrDefault(PREFIX, "");
         if (!topic.startsWith(prefix)) {
             warn(topic + " does not begin with \"" + prefix + "\". Choose a name that does, or change the brokers' "
@@ -74,21 +73,11 @@ final class GroupConfigAdvice {
             return;
         }
         Client.check(error, null);
-        if (!Boolean.parseBoolean(values(ConfigAdmin.Type.TOPIC, topic).get(ENABLE))) {
+        if (!Boolean.parseBoolean(
+                configs.settings(ConfigAdmin.Type.TOPIC, topic).get(ENABLE))) {
             warn("the topic " + topic + " does not take them. Allow it: barnabas config set topic " + topic + " "
                     + ENABLE + "=true");
         }
-    }
-
-    private Map<String, String> values(ConfigAdmin.Type type, String name) {
-        Map<String, String> values = new HashMap<>();
-        var described = new ConfigAdmin(call.client()).describe(type, List.of(name), false);
-        for (var config : described.get(0).configs()) {
-            if (config.value() != null) {
-                values.put(config.name(), config.value());
-            }
-        }
-        return values;
     }
 
     private void warn(String why) {

@@ -11,7 +11,6 @@ import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.mirror.Migration;
 import io.barnabas.broker.tool.mirror.Output;
@@ -41,7 +40,7 @@ final class MirrorCall implements AutoCloseable {
 
     private final Call call;
     private final Interruption interruption;
-    private final ClientClock clock = new SystemClientClock(this::shouldEnd);
+    private final ClientClock clock;
     private final MirrorOutput output;
     private final List<Client> sources = new ArrayList<>();
     private ClientFile sourceFile;
@@ -51,6 +50,7 @@ final class MirrorCall implements AutoCloseable {
 
     private MirrorCall(Call call) {
         this.call = call;
+        clock = call.platform().clock(this::shouldEnd);
         interruption = call.endInOrder(CUT_SHORT);
         output = new MirrorOutput(call.streams(), call.wantsJson());
     }
@@ -137,7 +137,7 @@ final class MirrorCall implements AutoCloseable {
 
     Migration migration() {
         if (migration == null) {
-            migration = new Migration(call.client().useClock(clock), this::recordedSource, clock, output);
+            migration = new Migration(call.client().useClock(clock), this::recordedSource, output);
         }
         return migration;
     }
@@ -174,7 +174,7 @@ final class MirrorCall implements AutoCloseable {
             sourceSecurity = sourceFile().security(call.streams().err()::println);
         }
         var clientId = sourceFile().get("client.id").orElse("barnabas");
-        var client = new Client(bootstrap, clientId, Client.Limits.patient(0, RETRY_MS), sourceSecurity);
+        var client = call.platform().connect(bootstrap, clientId, Client.Limits.patient(0, RETRY_MS), sourceSecurity);
         client.onLongWait(notice -> call.streams().err().println(ofSource(notice)));
         sources.add(client);
         sourceSecurity

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.PartitionSizes;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.client.Topics;
@@ -91,7 +92,7 @@ final class TopicCommands {
                     topic.partitions().size(),
                     topic.partitions().get(0).replicaNodes().size(),
                     partitions.size() < topic.partitions().size() ? null : sum(partitions, counts),
-                    size(all(topic), sizes));
+                    size(PartitionAdmin.partitionsOf(List.of(topic)), sizes));
         }
         if (table.isEmpty() && !call.wantsJson()) {
             call.streams().err().println("There are no topics yet.");
@@ -106,12 +107,6 @@ final class TopicCommands {
             call.streams().err().println("The brokers " + silent + " do not answer, so some numbers are unknown.");
         }
         return silent;
-    }
-
-    private static List<TopicPartition> all(MetadataResponseTopic topic) {
-        return topic.partitions().stream()
-                .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex()))
-                .toList();
     }
 
     /** The partitions whose leader can be asked. */

@@ -1,43 +1,37 @@
 package io.barnabas.broker.tool.command;
 
-import java.util.List;
 import java.util.Set;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.DelegationTokenAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.protocol.message.DescribeDelegationTokenRequest;
-import io.barnabas.protocol.message.DescribeDelegationTokenRequest.DescribeDelegationTokenOwner;
-import io.barnabas.protocol.message.DescribeDelegationTokenResponse;
 import io.barnabas.protocol.message.DescribeDelegationTokenResponse.DescribedDelegationToken;
-import io.barnabas.protocol.message.ExpireDelegationTokenRequest;
-import io.barnabas.protocol.message.ExpireDelegationTokenResponse;
 
 /** The delegation tokens of a user that is being removed. They would go on opening connections without its password. */
 final class UserTokens {
     private static final String USER = "User";
-    /** A negative period removes the token. */
-    private static final long AT_ONCE = -1;
 
     private static final Set<ErrorCode> GONE = Set.of(ErrorCode.NONE, ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
 
     private final Call call;
     private final String user;
+    private final DelegationTokenAdmin tokens;
 
     UserTokens(Call call, String user) {
         this.call = call;
         this.user = user;
+        tokens = new DelegationTokenAdmin(call.client());
     }
 
     /** Whether the user owns a token that this client can see. */
     boolean exist() {
-        return describe().tokens().stream().anyMatch(this::isOwn);
+        return tokens.describe(USER, user).tokens().stream().anyMatch(this::isOwn);
     }
 
     /** Removes the user's own tokens, and names those of others whose passwords it could read. */
     void remove() {
-        var response = describe();
+        var response = tokens.describe(USER, user);
         var error = ErrorCode.of(response.errorCode());
         if (error == ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED) {
             warn("If the cluster has delegation tokens, those of " + user + " remain. To remove them, repeat this"
@@ -57,9 +51,7 @@ final class UserTokens {
     }
 
     private void remove(DescribedDelegationToken token) {
-        ExpireDelegationTokenResponse response = call.client()
-                .ask(new ExpireDelegationTokenRequest().hmac(token.hmac()).expiryTimePeriodMs(AT_ONCE));
-        var error = ErrorCode.of(response.errorCode());
+        var error = tokens.remove(token.hmac());
         if (!GONE.contains(error)) {
             throw new ApiException(
                     error,
@@ -71,14 +63,6 @@ final class UserTokens {
 
     private boolean isOwn(DescribedDelegationToken token) {
         return token.principalType().equals(USER) && token.principalName().equals(user);
-    }
-
-    private DescribeDelegationTokenResponse describe() {
-        if (!call.client().supports(ApiKey.DESCRIBE_DELEGATION_TOKEN, 1)) {
-            return new DescribeDelegationTokenResponse();
-        }
-        var owner = new DescribeDelegationTokenOwner().principalType(USER).principalName(user);
-        return call.client().ask(new DescribeDelegationTokenRequest().owners(List.of(owner)));
     }
 
     private void warn(String sentence) {

@@ -13,7 +13,6 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.client.RequestPortions;
-import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
@@ -33,7 +32,6 @@ public final class Migration {
 
     private final Client target;
     private final Function<String, Client> sources;
-    private final ClientClock clock;
     private final Output output;
     private final Map<String, Client> opened = new HashMap<>();
     /** The highest revision that this command has seen or caused. */
@@ -44,10 +42,9 @@ public final class Migration {
     private DescribeMirrorResponse lastSeen;
 
     /** @param sources connects to the cluster with these bootstrap servers */
-    public Migration(Client target, Function<String, Client> sources, ClientClock clock, Output output) {
+    public Migration(Client target, Function<String, Client> sources, Output output) {
         this.target = target;
         this.sources = sources;
-        this.clock = clock;
         this.output = output;
     }
 
@@ -92,7 +89,7 @@ public final class Migration {
     }
 
     public ClientClock clock() {
-        return clock;
+        return target.clock();
     }
 
     public Output output() {
@@ -118,7 +115,7 @@ public final class Migration {
     }
 
     private MirrorState describe(boolean withNotes) {
-        var attempts = new RetryWindow(clock, SILENCE_MS);
+        var attempts = target.retryFor(SILENCE_MS);
         int refusals = 0;
         do {
             var brokers = target.brokerIds();

@@ -8,13 +8,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.client.StrayLogAdmin;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
-import io.barnabas.protocol.message.RestoreTopicRequest;
-import io.barnabas.protocol.message.RestoreTopicRequest.RestoredTopicConfig;
 import io.barnabas.storage.log.AbandonedRecords;
 
 /**
@@ -162,7 +161,7 @@ record RestorePlan(
     }
 
     /** @param anyBroker leads the partitions that begin empty */
-    RestoreTopicRequest request(int anyBroker) {
+    StrayLogAdmin.RestoredPartitions partitions(int anyBroker) {
         var leaders = new ArrayList<Integer>();
         for (int partition = firstPartition; partition < partitionCount; partition++) {
             leaders.add(logs.containsKey(partition) ? logs.get(partition).broker() : anyBroker);
@@ -171,15 +170,7 @@ record RestorePlan(
         long lastEpoch = logs.values().stream()
                 .mapToInt(stray -> stray.log().leaderEpoch())
                 .reduce(0, Math::max);
-        return new RestoreTopicRequest()
-                .name(name)
-                .topicId(topicId)
-                .firstPartition(firstPartition)
-                .leaders(leaders)
-                .leaderEpoch((int) Math.min(Integer.MAX_VALUE, lastEpoch + AbandonedRecords.EPOCH_GAP))
-                .configs(configs.entrySet().stream()
-                        .map(entry ->
-                                new RestoredTopicConfig().name(entry.getKey()).value(entry.getValue()))
-                        .toList());
+        int epoch = (int) Math.min(Integer.MAX_VALUE, lastEpoch + AbandonedRecords.EPOCH_GAP);
+        return new StrayLogAdmin.RestoredPartitions(name, topicId, firstPartition, leaders, epoch, configs);
     }
 }

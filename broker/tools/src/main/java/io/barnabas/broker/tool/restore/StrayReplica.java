@@ -3,18 +3,12 @@ package io.barnabas.broker.tool.restore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.Layouts;
+import io.barnabas.broker.client.StrayLogAdmin;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.NodeReportRequest;
-import io.barnabas.protocol.message.NodeReportResponse;
-import io.barnabas.protocol.message.StrayLogsRequest;
-import io.barnabas.protocol.message.StrayLogsResponse;
 import io.barnabas.protocol.message.StrayLogsResponse.StrayLogReport;
 
 /** A stray log, and the broker that has it. */
@@ -32,7 +26,7 @@ public record StrayReplica(int broker, StrayLogReport log) {
      */
     public static List<StrayReplica> ofCluster(Client client) {
         var replicas = new ArrayList<StrayReplica>();
-        for (var broker : new Layouts(client).registered()) {
+        for (var broker : client.cluster().registered().brokers()) {
             int id = broker.brokerId();
             if (broker.isFenced()) {
                 throw new ApiException(
@@ -40,7 +34,7 @@ public record StrayReplica(int broker, StrayLogReport log) {
                         "Broker " + id + " is down, and may have stray logs. Start it. If it is lost for good, run"
                                 + " `kafka-cluster.sh unregister --id " + id + "`.");
             }
-            ask(client, id, new StrayLogsRequest()).logs().forEach(log -> replicas.add(new StrayReplica(id, log)));
+            new StrayLogAdmin(client).list(id).forEach(log -> replicas.add(new StrayReplica(id, log)));
         }
         replicas.sort(Comparator.<StrayReplica, String>comparing(replica -> replica.log.topic())
                 .thenComparingInt(replica -> replica.log.partition())
@@ -51,32 +45,13 @@ public record StrayReplica(int broker, StrayLogReport log) {
     /** A sentence for {@code cluster status}; empty if no broker is known to have stray logs. */
     public static Optional<String> notice(Client client) {
         try {
-            Map<Integer, NodeReportRequest> requests = new TreeMap<>();
-            client.brokers()
-                    .forEach(broker -> requests.put(broker.nodeId(), new NodeReportRequest().onlyStrayLogs(true)));
-            int count = client.askAll(requests).values().stream()
-                    .mapToInt(response -> ((NodeReportResponse) response).strayLogs())
-                    .sum();
+            int count = client.reports().strayLogCount();
             return count == 0
                     ? Optional.empty()
                     : Optional.of("The brokers keep " + count + (count == 1 ? " stray log" : " stray logs")
                             + " outside of any topic. \"barnabas topic strays\" lists them.");
         } catch (ApiException e) {
             return Optional.empty();
-        }
-    }
-
-    static StrayLogsResponse ask(Client client, int broker, StrayLogsRequest request) {
-        try {
-            StrayLogsResponse response = client.ask(broker, request);
-            Client.check(response.errorCode(), response.errorMessage());
-            return response;
-        } catch (ApiException e) {
-            boolean mayBeOld = e.error() == ErrorCode.NETWORK_EXCEPTION || e.error() == ErrorCode.UNSUPPORTED_VERSION;
-            throw new ApiException(
-                    e.error(),
-                    "Broker " + broker + " does not report its stray logs. " + e.getMessage()
-                            + (mayBeOld ? " It must run the same release as this command." : ""));
         }
     }
 

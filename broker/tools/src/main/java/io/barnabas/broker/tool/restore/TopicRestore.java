@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.StrayLogAdmin;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Spelling;
@@ -17,9 +18,6 @@ import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.message.RestoreTopicResponse;
-import io.barnabas.protocol.message.StrayLogsRequest;
-import io.barnabas.protocol.message.StrayLogsRequest.StrayLogClaim;
 
 /** One run of {@code barnabas topic restore}. */
 public final class TopicRestore {
@@ -130,13 +128,12 @@ public final class TopicRestore {
     }
 
     private void restore(RestorePlan plan) {
-        Map<Integer, StrayLogsRequest> claims = new TreeMap<>();
+        Map<Integer, List<String>> claims = new TreeMap<>();
         for (var stray : plan.logs().values()) {
-            claims.computeIfAbsent(stray.broker(), broker -> new StrayLogsRequest())
-                    .claims()
-                    .add(new StrayLogClaim().path(stray.log().path()).topicId(plan.topicId()));
+            claims.computeIfAbsent(stray.broker(), broker -> new ArrayList<>())
+                    .add(stray.log().path());
         }
-        claims.forEach((broker, request) -> StrayReplica.ask(client, broker, request));
+        claims.forEach((broker, paths) -> new StrayLogAdmin(client).claim(broker, paths, plan.topicId()));
         send(plan, false);
         verify(plan);
         out.println("Restored " + plan.name() + ".");
@@ -145,9 +142,9 @@ public final class TopicRestore {
 
     /** Only the old transaction coordinator knows of them, and it may be lost or may have ended them without this log. */
     private void nameOpenTransactions(RestorePlan plan) {
-        Map<TopicPartition, Long> times = new HashMap<>();
-        plan.logs().keySet().forEach(partition -> times.put(new TopicPartition(plan.name(), partition), Topics.LATEST));
-        new Topics(client).offsetsOrErrors(times, true).found().forEach((partition, stable) -> {
+        var partitions = plan.logs().keySet().stream().map(index -> new TopicPartition(plan.name(), index));
+        var stableEnds = new Topics(client).offsetsOrErrors(partitions.toList(), Topics.LATEST, true);
+        stableEnds.found().forEach((partition, stable) -> {
             if (stable < plan.logs().get(partition.partition()).log().endOffset()) {
                 out.println(
                         partition + " has an open transaction since offset " + stable + ", where read_committed"
@@ -157,12 +154,7 @@ public final class TopicRestore {
     }
 
     private void send(RestorePlan plan, boolean validateOnly) {
-        var request = plan.request(client.brokers().get(0).nodeId()).validateOnly(validateOnly);
-        RestoreTopicResponse response = client.ask(request);
-        var error = ErrorCode.of(response.errorCode());
-        if (error != ErrorCode.NONE) {
-            throw new ApiException(error, "Cannot restore " + plan.name() + ": " + response.errorMessage());
-        }
+        new StrayLogAdmin(client).restore(plan.partitions(client.brokerIds().get(0)), validateOnly);
     }
 
     private void verify(RestorePlan plan) {

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Spelling;
@@ -110,11 +111,11 @@ final class ClientSettings {
      *
      * @param clientId used if the settings have none
      */
-    Client adminClient(ScriptCall call, List<HostPort> bootstrap, String clientId) {
+    Client adminClient(ScriptCall call, ClientPlatform platform, List<HostPort> bootstrap, String clientId) {
         int requestMs = count("request.timeout.ms", Client.REQUEST_TIMEOUT_MS);
         int limitMs = count("default.api.timeout.ms", Math.max(API_TIMEOUT_MS, requestMs));
         int responseMs = has("request.timeout.ms") ? requestMs : limitMs;
-        return new Client(
+        return platform.connect(
                 bootstrap,
                 get("client.id").orElse(clientId),
                 new Client.Limits(limitMs, limitMs, responseMs, limitMs),

@@ -13,7 +13,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.PartitionLeaders;
@@ -41,7 +40,7 @@ final class GroupDescriptions {
         Map<String, GroupDescription> groups = new TreeMap<>();
         for (var name : names) {
             try {
-                groups.put(name, new GroupAdmin(client).describe(name));
+                groups.put(name, client.groups().describe(name));
             } catch (ApiException e) {
                 throw new ApiException(e.error(), JavaErrors.describe(e));
             }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
@@ -127,7 +126,7 @@ final class GroupOffsetResets {
 
     private String state(String group) throws IOException {
         try {
-            var described = new GroupAdmin(call.client()).describe(group);
+            var described = call.client().groups().describe(group);
             GroupDescriptions.requireConsumers(described, "java.util.concurrent.ExecutionException: ");
             return described.state();
         } catch (ApiException e) {

@@ -10,13 +10,7 @@ import java.util.function.Consumer;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
-import io.barnabas.protocol.message.DescribeClusterRequest;
-import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
-import io.barnabas.protocol.message.UnregisterBrokerRequest;
-import io.barnabas.protocol.message.UnregisterBrokerResponse;
-import io.barnabas.protocol.message.UnregisterControllerRequest;
-import io.barnabas.protocol.message.UnregisterControllerResponse;
 import joptsimple.OptionParser;
 
 /** {@code kafka-cluster.sh}: describes the nodes of a cluster, or removes one from it. */
@@ -74,14 +68,12 @@ final class KafkaCluster implements Script {
                                         .clusterId());
             case "unregister" -> {
                 int id = id(call);
-                UnregisterBrokerResponse response =
-                        call.connect(settings).ask(new UnregisterBrokerRequest().brokerId(id));
-                Client.check(response.errorCode(), response.errorMessage());
+                call.connect(settings).cluster().unregisterBroker(id);
                 call.out().println("Broker " + id + " is no longer registered.");
             }
             case "unregister-controller" -> {
                 int id = id(call);
-                unregisterController(call.connect(settings), id);
+                call.connect(settings).cluster().unregisterController(id);
                 call.out().println("Controller " + id + " is no longer registered.");
             }
             case "list-endpoints" -> {
@@ -98,16 +90,8 @@ final class KafkaCluster implements Script {
         return call.number("id").orElseThrow();
     }
 
-    static void unregisterController(Client client, int id) {
-        UnregisterControllerResponse response = client.ask(new UnregisterControllerRequest().controllerId(id));
-        Client.check(response.errorCode(), response.errorMessage());
-    }
-
     private static void listEndpoints(ScriptCall call, Client client) {
-        DescribeClusterResponse cluster = call.has(FENCED)
-                ? client.ask(new DescribeClusterRequest().includeFencedBrokers(true))
-                : client.describeCluster();
-        Client.check(cluster.errorCode(), cluster.errorMessage());
+        var cluster = call.has(FENCED) ? client.cluster().registered() : client.describeCluster();
         // Kafka's client also keeps the nodes in a hash table, which decides their order.
         Map<Integer, DescribeClusterBroker> nodes = new HashMap<>();
         cluster.brokers().forEach(node -> nodes.put(node.brokerId(), node));

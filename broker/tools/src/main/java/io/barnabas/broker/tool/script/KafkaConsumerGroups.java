@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.text.Escapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -170,17 +169,16 @@ final class KafkaConsumerGroups implements Script {
 
     private static List<String> groups(ScriptCall call) throws IOException {
         return call.has("all-groups")
-                ? new GroupAdmin(call.client())
-                        .list(Set.of(), Set.of()).stream()
-                                .map(group -> group.groupId())
-                                .toList()
+                ? call.client().groups().list(Set.of(), Set.of()).stream()
+                        .map(group -> group.groupId())
+                        .toList()
                 : call.values("group");
     }
 
     private static void list(ScriptCall call) throws IOException {
         var states = choice(call, "state", STATES);
         var types = choice(call, "type", Map.of("classic", "classic", "consumer", "consumer"));
-        var groups = new GroupAdmin(call.client()).list(states, types);
+        var groups = call.client().groups().list(states, types);
         if (!call.has("state") && !call.has("type")) {
             groups.forEach(group -> call.out().println(Escapes.name(group.groupId())));
             return;
@@ -219,7 +217,7 @@ final class KafkaConsumerGroups implements Script {
     }
 
     private static void delete(ScriptCall call) throws IOException {
-        var admin = new GroupAdmin(call.client());
+        var admin = call.client().groups();
         List<String> deleted = new ArrayList<>();
         Map<String, ApiException> failed = new LinkedHashMap<>();
         for (var group : groups(call)) {
@@ -258,9 +256,8 @@ final class KafkaConsumerGroups implements Script {
         }
         ErrorCode whole = ErrorCode.NONE;
         try {
-            for (var outcome : new GroupAdmin(call.client())
-                    .deleteOffsets(group, partitions)
-                    .entrySet()) {
+            for (var outcome :
+                    call.client().groups().deleteOffsets(group, partitions).entrySet()) {
                 var error = outcome.getValue();
                 whole = whole == ErrorCode.NONE ? error : whole;
                 problems.put(outcome.getKey(), error == ErrorCode.NONE ? null : JavaErrors.describe(error));

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
+import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.PartitionLeaders;
 import io.barnabas.protocol.TopicPartition;
 import joptsimple.OptionParser;
@@ -65,15 +66,10 @@ final class KafkaGetOffsets implements Script {
                 ? rules(call.value("topic-partitions").orElseThrow())
                 : topicsAndPartitions(call);
         call.client();
-        List<TopicPartition> partitions = new ArrayList<>();
-        for (var topic : call.topics().all().values()) {
-            if (!topic.isInternal() || !call.has("exclude-internal-topics")) {
-                topic.partitions().stream()
-                        .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex()))
-                        .filter(wanted)
-                        .forEach(partitions::add);
-            }
-        }
+        var topics = call.topics().all().values();
+        topics.removeIf(topic -> topic.isInternal() && call.has("exclude-internal-topics"));
+        var partitions = PartitionAdmin.partitionsOf(topics);
+        partitions.removeIf(wanted.negate());
         if (partitions.isEmpty()) {
             call.streams().err().println("No partition matches. Check --topic, --partitions and --topic-partitions.");
             return 1;

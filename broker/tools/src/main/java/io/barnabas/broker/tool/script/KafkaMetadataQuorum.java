@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
 import io.barnabas.protocol.message.DescribeQuorumResponse.PartitionData;
 import io.barnabas.protocol.message.DescribeQuorumResponse.ReplicaState;
@@ -70,15 +69,8 @@ final class KafkaMetadataQuorum implements Script {
         if (call.has("status") && call.has("human-readable")) {
             throw new UsageException("The option --human-readable is only supported along with --replication");
         }
-        var partition = new DescribeQuorumRequest.PartitionData();
-        var topic = new DescribeQuorumRequest.TopicData().topicName("__cluster_metadata");
-        topic.partitions().add(partition);
-        var request = new DescribeQuorumRequest();
-        request.topics().add(topic);
-        DescribeQuorumResponse response = call.client().ask(request);
-        Client.check(response.errorCode(), response.errorMessage());
-        var quorum = response.topics().get(0).partitions().get(0);
-        Client.check(quorum.errorCode(), quorum.errorMessage());
+        var response = call.client().cluster().quorum();
+        var quorum = ClusterAdmin.checkedState(response);
         if (call.has("status")) {
             summary(call, response, quorum);
         } else {

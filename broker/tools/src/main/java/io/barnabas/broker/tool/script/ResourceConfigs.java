@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.text.Escapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -48,7 +47,7 @@ final class ResourceConfigs {
         this.call = call;
         this.entity = entity;
         client = call.client();
-        admin = new ConfigAdmin(client);
+        admin = client.configs();
         type = entity.type() == ConfigEntity.Type.CLIENT_METRIC
                 ? ConfigAdmin.Type.CLIENT_METRICS
                 : ConfigAdmin.Type.valueOf(entity.type().name());
@@ -83,7 +82,7 @@ final class ResourceConfigs {
             case CLIENT_METRICS -> admin.configured(type);
             case GROUP -> {
                 Set<String> groups = new HashSet<>();
-                new GroupAdmin(client).listAll().forEach(group -> groups.add(group.groupId()));
+                client.groups().listAll().forEach(group -> groups.add(group.groupId()));
                 if (client.supports(ApiKey.LIST_CONFIG_RESOURCES, 1)) {
                     groups.addAll(admin.configured(type));
                 }

@@ -10,6 +10,7 @@ import java.util.Set;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.client.security.ClientSecurity;
@@ -32,24 +33,27 @@ final class ScriptCall implements AutoCloseable {
     private final Subcommands.Parsed command;
 
     private final Streams streams;
+    private final ClientPlatform platform;
     private final Set<String> explained = new HashSet<>();
     private ClientSecurity security = ClientSecurity.NONE;
     private Client client;
     private Topics topics;
 
-    ScriptCall(String script, OptionSet options, Streams streams) {
-        this(script, options, null, streams);
+    ScriptCall(String script, OptionSet options, Streams streams, ClientPlatform platform) {
+        this(script, options, null, streams, platform);
     }
 
-    ScriptCall(String script, Subcommands.Parsed command, Streams streams) {
-        this(script, command.options(), command, streams);
+    ScriptCall(String script, Subcommands.Parsed command, Streams streams, ClientPlatform platform) {
+        this(script, command.options(), command, streams, platform);
     }
 
-    private ScriptCall(String script, OptionSet options, Subcommands.Parsed command, Streams streams) {
+    private ScriptCall(
+            String script, OptionSet options, Subcommands.Parsed command, Streams streams, ClientPlatform platform) {
         this.command = command;
         this.script = script;
         this.options = options;
         this.streams = streams;
+        this.platform = platform;
     }
 
     /** Declares the options for the connection to the cluster. */
@@ -171,7 +175,7 @@ final class ScriptCall implements AutoCloseable {
     /** Like Kafka's programs, waits for a broker that is still starting. */
     Client connect(ClientSettings settings) {
         if (client == null) {
-            client = settings.adminClient(this, addresses(), script);
+            client = settings.adminClient(this, platform, addresses(), script);
             client.onLongWait(streams.err()::println);
             if (hasControllers()) {
                 client.useControllers();

@@ -3,6 +3,7 @@ package io.barnabas.broker.tool.script;
 import java.io.IOException;
 import java.util.List;
 
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.tool.terminal.Help;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.broker.tool.terminal.Subcommands;
@@ -42,12 +43,16 @@ public final class Scripts {
 
     /** @return the exit code */
     public static int run(String name, List<String> arguments, Streams raw) {
+        return run(name, arguments, raw, ClientPlatform.SYSTEM);
+    }
+
+    public static int run(String name, List<String> arguments, Streams raw, ClientPlatform platform) {
         var streams = raw.escaping(name.equals("kafka-console-consumer"));
         var script = named(name);
         try {
             return script.commands().isEmpty()
-                    ? runWithOptions(name, script, arguments, streams)
-                    : runWithCommand(name, script, arguments, streams);
+                    ? runWithOptions(name, script, arguments, streams, platform)
+                    : runWithCommand(name, script, arguments, streams, platform);
         } catch (IOException | UnsupportedOperationException e) {
             streams.out().flush();
             streams.err().println(e.getMessage());
@@ -69,14 +74,15 @@ public final class Scripts {
     }
 
     /** As in Kafka, the help of these scripts goes to the standard error and ends with 1. */
-    private static int runWithOptions(String name, Script script, List<String> arguments, Streams streams)
+    private static int runWithOptions(
+            String name, Script script, List<String> arguments, Streams streams, ClientPlatform platform)
             throws IOException {
         var parser = new OptionParser();
         script.declare(parser);
         parser.accepts(HELP, "shows this help");
         parser.accepts(VERSION, "prints the version of Apache Kafka that this script behaves like");
         String problem = name + ".sh has these options:";
-        try (var call = new ScriptCall(name, parser.parse(arguments.toArray(String[]::new)), streams)) {
+        try (var call = new ScriptCall(name, parser.parse(arguments.toArray(String[]::new)), streams, platform)) {
             if (call.has(VERSION) && !call.has(HELP)) {
                 streams.out().println(KAFKA_VERSION);
                 return 0;
@@ -93,14 +99,15 @@ public final class Scripts {
         return 1;
     }
 
-    private static int runWithCommand(String name, Script script, List<String> arguments, Streams streams)
+    private static int runWithCommand(
+            String name, Script script, List<String> arguments, Streams streams, ClientPlatform platform)
             throws IOException {
         var commands = new Subcommands(name, script::declare, script.commands());
         if (Subcommands.asksForHelp(arguments)) {
             commands.printHelp(streams.out());
             return 0;
         }
-        try (var call = new ScriptCall(name, commands.parse(arguments), streams)) {
+        try (var call = new ScriptCall(name, commands.parse(arguments), streams, platform)) {
             return run(script, call);
         } catch (UsageException | Subcommands.Mistake e) {
             commands.printMistake(e.getMessage(), streams.err());

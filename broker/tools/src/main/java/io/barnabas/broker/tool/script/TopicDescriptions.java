@@ -12,14 +12,13 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.Reassignments;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import io.barnabas.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
 import io.barnabas.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
-import io.barnabas.protocol.message.ListPartitionReassignmentsRequest;
-import io.barnabas.protocol.message.ListPartitionReassignmentsResponse;
 import io.barnabas.protocol.message.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 
@@ -28,7 +27,6 @@ import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
  * hash tables, so that scripts that compare outputs still work.
  */
 final class TopicDescriptions {
-    private static final byte DEFAULT_CONFIG = 5;
 
     private final ScriptCall call;
     private final Client client;
@@ -53,7 +51,7 @@ final class TopicDescriptions {
         client.brokers().forEach(broker -> brokers.add(broker.nodeId()));
         findMoves(names);
         Map<String, Map<String, DescribeConfigsResourceResult>> configs = new HashMap<>();
-        for (var described : new ConfigAdmin(client).describe(ConfigAdmin.Type.TOPIC, names, false)) {
+        for (var described : client.configs().describe(ConfigAdmin.Type.TOPIC, names, false)) {
             Map<String, DescribeConfigsResourceResult> entries = new HashMap<>();
             described.configs().forEach(config -> entries.put(config.name(), config));
             configs.put(described.resourceName(), entries);
@@ -72,10 +70,7 @@ final class TopicDescriptions {
     }
 
     private void findMoves(Collection<String> names) {
-        ListPartitionReassignmentsResponse response = client.ask(new ListPartitionReassignmentsRequest()
-                .timeoutMs(Client.REQUEST_TIMEOUT_MS)
-                .topics(null));
-        for (var topic : response.topics()) {
+        for (var topic : new Reassignments(client).describe().topics()) {
             if (names.contains(topic.name())) {
                 topic.partitions()
                         .forEach(move -> moves.put(new TopicPartition(topic.name(), move.partitionIndex()), move));
@@ -85,7 +80,7 @@ final class TopicDescriptions {
 
     private void print(DescribeTopicPartitionsResponseTopic topic, Map<String, DescribeConfigsResourceResult> configs) {
         String own = configs.values().stream()
-                .filter(config -> config.configSource() != DEFAULT_CONFIG)
+                .filter(config -> !ConfigAdmin.isDefault(config))
                 .map(config -> config.name() + "=" + config.value())
                 .collect(Collectors.joining(","));
         boolean onlyOverrides = call.has("topics-with-overrides");

@@ -2,8 +2,8 @@ package io.barnabas.broker.tool.script;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,11 +17,6 @@ import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.Uuid;
-import io.barnabas.protocol.message.AddRaftVoterRequest;
-import io.barnabas.protocol.message.AddRaftVoterRequest.Listener;
-import io.barnabas.protocol.message.AddRaftVoterResponse;
-import io.barnabas.protocol.message.RemoveRaftVoterRequest;
-import io.barnabas.protocol.message.RemoveRaftVoterResponse;
 
 /** The commands add-controller and remove-controller of {@code kafka-metadata-quorum.sh}. */
 final class VoterChanges {
@@ -40,25 +35,20 @@ final class VoterChanges {
         if (!id.matches("\\d{1,9}") || !required(config, file, "process.roles").contains("controller")) {
             throw new IOException(file + " must have a number as node.id, and controller in process.roles.");
         }
-        var request = new AddRaftVoterRequest()
-                .clusterId(null)
-                .timeoutMs(Client.REQUEST_TIMEOUT_MS)
-                .voterId(Integer.parseInt(id))
-                .voterDirectoryId(directoryId(config, file))
-                .listeners(listeners(config, file));
+        var directory = directoryId(config, file);
+        var listeners = listeners(config, file);
         var settings =
                 config.keySet().stream().filter(CLIENT_KEYS.asMatchPredicate()).map(key -> key + "=" + config.get(key));
         var client = call.connect(ClientSettings.read(call, Optional.empty(), settings.toList()));
         if (!call.has("dry-run")) {
-            AddRaftVoterResponse response = client.ask(request);
-            Client.check(response.errorCode(), response.errorMessage());
+            client.cluster().addVoter(Integer.parseInt(id), directory, listeners);
         }
-        String endpoints = request.listeners().stream()
-                .map(listener -> listener.name() + "://" + new HostPort(listener.host(), listener.port()))
+        String endpoints = listeners.keySet().stream()
+                .map(name -> name + "://" + listeners.get(name))
                 .collect(Collectors.joining(", "));
         call.out()
                 .println((call.has("dry-run") ? "DRY RUN of adding" : "Added") + " controller " + id
-                        + " with directory id " + request.voterDirectoryId() + " and endpoints: " + endpoints);
+                        + " with directory id " + directory + " and endpoints: " + endpoints);
     }
 
     /** Returns the value of the first of the keys that is set. */
@@ -82,7 +72,7 @@ final class VoterChanges {
         }
     }
 
-    private static List<Listener> listeners(Map<String, String> config, String file) throws IOException {
+    private static Map<String, HostPort> listeners(Map<String, String> config, String file) throws IOException {
         Map<String, HostPort> addresses = new HashMap<>();
         for (var key : List.of("listeners", "advertised.listeners")) {
             for (var listener : items(config.getOrDefault(key, ""))) {
@@ -92,17 +82,14 @@ final class VoterChanges {
                 }
             }
         }
-        List<Listener> listeners = new ArrayList<>();
+        Map<String, HostPort> listeners = new LinkedHashMap<>();
         for (var name :
                 items(required(config, file, "controller.listener.names").toUpperCase(Locale.ROOT))) {
             var address = addresses.get(name);
             if (address == null) {
                 throw new IOException(file + " has no listener " + name + "://HOST:PORT.");
             }
-            listeners.add(new Listener()
-                    .name(name)
-                    .host(address.host().isEmpty() ? "localhost" : address.host())
-                    .port(address.port()));
+            listeners.put(name, address.host().isEmpty() ? new HostPort("localhost", address.port()) : address);
         }
         return listeners;
     }
@@ -126,9 +113,7 @@ final class VoterChanges {
         var client = call.client();
         boolean isDry = call.has("dry-run");
         if (!isDry) {
-            RemoveRaftVoterResponse response = client.ask(
-                    new RemoveRaftVoterRequest().clusterId(null).voterId(id).voterDirectoryId(directory));
-            Client.check(response.errorCode(), response.errorMessage());
+            client.cluster().removeVoter(id, directory);
         }
         String controller = "KRaft controller " + id;
         call.out()
@@ -144,7 +129,7 @@ final class VoterChanges {
 
     private static void unregister(Client client, int id) {
         try {
-            KafkaCluster.unregisterController(client, id);
+            client.cluster().unregisterController(id);
         } catch (ApiException e) {
             throw new ApiException(
                     e.error(),

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
+import io.barnabas.broker.text.TextReader;
+
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -18,7 +20,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class TextFile {
     private static final int MAX_MIB = 64;
     private static final int MAX_BYTES = MAX_MIB << 20;
-    private static final char BYTE_ORDER_MARK = 0xfeff;
 
     private TextFile() {}
 
@@ -55,13 +56,12 @@ public final class TextFile {
             throw new IOException(name + " is not text. Save it as UTF-8.");
         }
         // Files that were joined with cat have several marks.
-        return text.replace(String.valueOf(BYTE_ORDER_MARK), "");
+        return text.replace(TextReader.BYTE_ORDER_MARK, "");
     }
 
     private static String decode(byte[] bytes) {
         // The ">" of Windows PowerShell writes UTF-16, with the mark in front.
-        char first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        if (first == BYTE_ORDER_MARK || first == Character.reverseBytes(BYTE_ORDER_MARK)) {
+        if (TextReader.hasUtf16Mark(bytes)) {
             return new String(bytes, UTF_16);
         }
         try {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.client.HurriedClock;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,12 @@ class ClusterStatusTest {
     }
 
     private ClusterStatus status(Optional<Integer> node, boolean waits, boolean isJson) {
-        return new ClusterStatus(new Report(new PrintStream(out, true, UTF_8), isJson), node, waits, Optional.empty());
+        return new ClusterStatus(
+                new Report(new PrintStream(out, true, UTF_8), isJson),
+                node,
+                waits,
+                Optional.empty(),
+                new HurriedClock());
     }
 
     /** Fails with each of the errors, and then finds a whole cluster. */

@@ -54,7 +54,7 @@ class CutOverQuietIT extends OnMirrorPair {
         var writer = new LateWriter(source, topic);
         try (var there = source.client();
                 var here = target.client()) {
-            var migration = new Migration(here.useClock(writer), servers -> there.useClock(writer), writer, writer);
+            var migration = new Migration(here.useClock(writer), servers -> there.useClock(writer), writer);
             var options = new CutOverOptions(TopicChoice.of(topic), writers, CutOverOptions.DEFAULT_TIMEOUT_MS, false);
             new CutOver(migration).run(options, true);
         }

@@ -80,8 +80,7 @@ class MirrorCommandsIT extends OnMirrorPair {
         var clock = new HurriedClock();
         try (var here = target.client();
                 var there = source.client()) {
-            var migration =
-                    new Migration(here.useClock(clock), servers -> there.useClock(clock), clock, new NoOutput());
+            var migration = new Migration(here.useClock(clock), servers -> there.useClock(clock), new NoOutput());
             var options =
                     StartOptions.of("127.0.0.1:" + FreePorts.take(1).get(0)).withTopics(TopicChoice.of(topics));
             return assertThrows(ApiException.class, () -> new Start(migration).run(options, true));

@@ -142,7 +142,7 @@ class MirrorRightsIT extends OnMirrorPair {
         try (var here = target.client();
                 var there = source.client()) {
             var failing = withoutAcls(there.useClock(clock));
-            var migration = new Migration(here.useClock(clock), servers -> failing, clock, new NoOutput());
+            var migration = new Migration(here.useClock(clock), servers -> failing, new NoOutput());
             long lastSyncMs = migration.state().newest().lastSyncMs();
             var problems = new Sync(migration).all(TopicChoice.ALL).problems();
             assertTrue(problems.get(0).startsWith("ACLs are not synced"), problems::toString);

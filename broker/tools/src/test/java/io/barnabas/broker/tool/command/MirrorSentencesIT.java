@@ -97,7 +97,7 @@ class MirrorSentencesIT extends OnMirrorPair {
         pair.mirror("tried", 1);
         var clock = new SystemClientClock(() -> false);
         try (var client = target.client()) {
-            var migration = new Migration(client.useClock(clock), null, clock, new NoOutput());
+            var migration = new Migration(client.useClock(clock), null, new NoOutput());
             var halt = new MirrorTopicChange()
                     .name("tried")
                     .topicId(migration.state().topic("tried").topicId())

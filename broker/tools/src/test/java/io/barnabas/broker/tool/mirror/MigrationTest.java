@@ -19,7 +19,7 @@ class MigrationTest {
                 return request instanceof MetadataRequest ? metadata(null) : null;
             }
         };
-        var migration = new Migration(kafka.client(), servers -> kafka.client(), kafka.clock(), new NoOutput());
+        var migration = new Migration(kafka.client(), servers -> kafka.client(), new NoOutput());
         long startMs = kafka.clock().nowMs();
 
         var failure = assertThrows(ApiException.class, migration::state);

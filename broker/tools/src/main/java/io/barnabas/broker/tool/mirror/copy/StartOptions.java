@@ -42,9 +42,4 @@ public record StartOptions(
         return new StartOptions(
                 servers, secured, Optional.of(choice), rate, replicas, fromOffsets, passwords, withoutAcls);
     }
-
-    public StartOptions withRate(long bytes) {
-        return new StartOptions(
-                servers, secured, topics, OptionalLong.of(bytes), replicas, fromOffsets, passwords, withoutAcls);
-    }
 }

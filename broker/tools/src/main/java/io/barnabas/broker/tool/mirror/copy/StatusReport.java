@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.client.MirrorAdmin;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.mirror.MirrorState;
@@ -54,25 +55,15 @@ final class StatusReport {
                 : null;
     }
 
-    /** The slowest broker decides. */
     private Long secondsLeft() {
         var lag = lagRecords();
-        if (lag == null || lag == 0) {
-            return lag;
-        }
-        var times = state.brokers().values().stream()
-                .filter(broker -> broker.topics().stream()
-                        .anyMatch(topic -> topic.state() == MirrorTopicState.COPYING.code()
-                                && !topic.led().isEmpty()))
-                .mapToLong(DescribeMirrorResponse::secondsLeft)
-                .summaryStatistics();
-        return times.getCount() == 0 || times.getMin() < 0 ? null : times.getMax();
+        return lag == null || lag == 0
+                ? lag
+                : MirrorAdmin.secondsLeft(state.brokers().values());
     }
 
     private long bytesPerSecond() {
-        return state.brokers().values().stream()
-                .mapToLong(DescribeMirrorResponse::bytesPerSecond)
-                .sum();
+        return MirrorAdmin.bytesPerSecond(state.brokers().values());
     }
 
     /** One line about all topics. */

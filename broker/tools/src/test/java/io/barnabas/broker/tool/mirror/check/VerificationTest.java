@@ -29,7 +29,7 @@ class VerificationTest {
 
     private String verify(Depth depth) {
         target.mirror.put("t", topic);
-        var migration = new Migration(target.client(), servers -> source.client(), target.clock(), new NoOutput());
+        var migration = new Migration(target.client(), servers -> source.client(), new NoOutput());
         return new Verification(migration, keyBytes)
                 .run(List.of("t"), depth)
                 .map(Difference::sentence)
