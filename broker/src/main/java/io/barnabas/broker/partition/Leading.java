@@ -273,7 +273,7 @@ final class Leading {
         var isr = known.wantedIsr(partition.log().view(), partition.minInsyncReplicas());
         var pending = partition.leadership().pending();
         // A larger ISR may end the reassignment.
-        acks.delay(pending.handoverRequested() || pending.removesLeader() && known.isGrowing(isr));
+        acks.delay(pending.handoverRequested() || (pending.removesLeader() && known.isGrowing(isr)));
         completeDelayedAcks();
         if (isr != null && acks.areDelayed()) {
             isr = known.withoutEarlyJoins(isr, acks.acknowledgedEnd());

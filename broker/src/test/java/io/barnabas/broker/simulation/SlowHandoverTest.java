@@ -93,7 +93,7 @@ class SlowHandoverTest {
 
     @Test
     void aDelayedWriteEndsAtItsTimeout() {
-        beginElection();
+        assertFalse(beginElection().isDone());
         script.network().isolate(1);
         assertEquals(ErrorCode.REQUEST_TIMED_OUT, answer(script.produce(1, "delayed", ACKS_LEADER)));
     }

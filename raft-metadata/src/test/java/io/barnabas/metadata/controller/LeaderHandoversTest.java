@@ -81,7 +81,7 @@ class LeaderHandoversTest {
 
     @Test
     void aSnapshotKeepsTheRequest() {
-        elect();
+        assertFalse(elect().isDone());
         var snapshot = RecordBatchCodec.encode(decisions.image().records().toList());
         var loaded = MetadataImage.EMPTY.applyAll(RecordBatchCodec.decode(snapshot));
         assertTrue(partition().handoverRequested());
