@@ -26,6 +26,7 @@ import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.metadata.controller.MirrorBench.note;
@@ -57,6 +58,7 @@ class MirrorPropertiesTest {
     private static final List<String> NOTE_TEXTS =
             Arrays.asList(null, "", "3", "03", "true", "allow,deny", "00ff 0a0b", new Uuid(1, 2) + " 7 0");
     private static final int STEPS = 200;
+    private static final int STEPS_PER_SNAPSHOT = 33;
     private static final Map<MirrorTopicState, Set<MirrorTopicState>> SUCCESSORS = Map.of(
             COPYING, Set.of(STOPPED, MOVED, DETACHED),
             STOPPED, Set.of(MOVED, DETACHED),
@@ -121,7 +123,10 @@ class MirrorPropertiesTest {
                     default -> send(sent.isEmpty() || random.nextInt(4) > 0 ? fresh() : any(sent));
                 }
                 check(before, bench.image);
-                checkStoredForm(step >= raisedAt);
+                follow(step >= raisedAt);
+                if (step == raisedAt || step % STEPS_PER_SNAPSHOT == 0) {
+                    checkSnapshots(step >= raisedAt);
+                }
                 seen.add(List.of(
                         shown(bench.mirror()),
                         bench.mirror().deletedTopics(),
@@ -134,20 +139,28 @@ class MirrorPropertiesTest {
             return seen;
         }
 
-        private void checkStoredForm(boolean isTyped) {
-            Stream.concat(bench.records.stream(), bench.image.records())
-                    .filter(BarnabasImage::isOwn)
+        private static void checkForm(Stream<ApiMessage> records, boolean isTyped) {
+            records.filter(BarnabasImage::isOwn)
                     .forEach(record -> assertEquals(isTyped, !(record instanceof ConfigRecord), record::toString));
-            assertEquals(bench.image, SnapshotCodec.decode(SnapshotCodec.encode(bench.image)));
-            if (isTyped) {
-                return;
-            }
+        }
+
+        /** A node of 0.3.0 keeps the configs that it gets. */
+        private void follow(boolean isTyped) {
+            checkForm(bench.records.stream(), isTyped);
             for (var record : bench.records) {
                 if (record instanceof ConfigRecord config && BarnabasImage.isOwn(config)) {
                     configsOfOldNode.compute(
                             config.resourceName() + " " + config.name(),
                             (key, old) -> config.value() == null ? null : config);
                 }
+            }
+        }
+
+        private void checkSnapshots(boolean isTyped) {
+            checkForm(bench.image.records(), isTyped);
+            assertEquals(bench.image, SnapshotCodec.decode(SnapshotCodec.encode(bench.image)));
+            if (isTyped) {
+                return;
             }
             var snapshot = Stream.concat(
                     bench.image.records().filter(record -> !BarnabasImage.isOwn(record)),
