@@ -2,7 +2,6 @@ package io.barnabas.broker.client;
 
 import java.util.Map;
 
-import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -14,7 +13,7 @@ public interface ClusterChannel {
     /** Stands for whichever node answers. */
     int ANY_NODE = -1;
 
-    /** @throws ApiException with NETWORK_EXCEPTION if the node is silent, or BROKER_NOT_AVAILABLE if all are */
+    /** Throws ApiException with NETWORK_EXCEPTION if the node is silent, or BROKER_NOT_AVAILABLE if all are. */
     ApiMessage send(int nodeId, ApiMessage request);
 
     /** Sends to several nodes at the same time. One that does not answer is left out. */
