@@ -113,7 +113,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} reassignments copy nothing"
+          summary: "{{ $value }} reassignments copy nothing or do not catch up"
           description: "The logs of their new brokers say why. kafka-reassign-partitions.sh lists and cancels them."
 
       - alert: ReplicaMovesGivenUp

@@ -101,7 +101,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations:
-              summary: 2 reassignments copy nothing
+              summary: 2 reassignments copy nothing or do not catch up
               description: The logs of their new brokers say why. kafka-reassign-partitions.sh lists and cancels them.
       - eval_time: 40m
         alertname: ReplicaMovesGivenUp

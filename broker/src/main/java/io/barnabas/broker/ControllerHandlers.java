@@ -117,8 +117,8 @@ final class ControllerHandlers {
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
         handlers.add(new BalanceReportHandler(balance::describe, quorum::roll));
-        handlers.add(new AlterMoveJobHandler((context, request) ->
-                controller.alterMoveJob(request, context.principal().text())));
+        handlers.add(new AlterMoveJobHandler((context, request) -> controller.alterMoveJob(
+                request, clock.nowMs(), context.principal().text())));
         handlers.add(new DescribeMoveJobHandler(call(balance::describeJob)));
         handlers.add(new RestoreTopicHandler(call(controller::restoreTopic), config));
         handlers.add(new AbandonHistoryHandler(call(controller::abandonHistory)));

@@ -32,8 +32,7 @@ final class BalanceMetrics {
         var waiting = Family.gauge("barnabas_balance_waiting_moves", "Automatic moves that are planned and not begun")
                 .add(status.waiting());
         var stalled = Family.gauge(
-                        "barnabas_balance_stalled_moves",
-                        "Reassignments that copy nothing, and that the controller cannot give up")
+                        "barnabas_balance_stalled_moves", "Reassignments that copy nothing or do not catch up")
                 .add(stalledMoves);
         return List.of(moves, states, waiting, stalled);
     }

@@ -236,7 +236,8 @@ final class BalanceRules {
         if (!stalled.isEmpty()) {
             return new Status(
                     State.BLOCKED,
-                    "Moves to the brokers " + stalled + " were given up, because they copied nothing.",
+                    "Moves to the brokers " + stalled
+                            + " were given up, because they copied nothing or a heap is full.",
                     moves,
                     0);
         }

@@ -20,6 +20,7 @@ import io.barnabas.metadata.image.MoveCause;
  * @param pauseMs for so long, an operator's choice stands, and a relieved disk gets no replicas
  * @param diskPercent a fuller disk is relieved
  * @param bytesPerSecond the throttle of each broker
+ * @param deleteDelayMs for so long, a replica that has moved away keeps its space
  * @param minInsyncReplicas the default of topics
  */
 record BalanceSettings(
@@ -32,10 +33,12 @@ record BalanceSettings(
         int maxAbsentBrokers,
         int diskPercent,
         long bytesPerSecond,
+        long deleteDelayMs,
         int minInsyncReplicas) {
     static final String MIN_INSYNC = "min.insync.replicas";
 
     private static final String PREFIX = "auto.balance.";
+    private static final String DELETE_DELAY = "log.segment.delete.delay.ms";
     private static final int DISK_GAP_PERCENT = 10;
 
     /** Returns the settings of a node, with what is set at run time. */
@@ -53,12 +56,14 @@ record BalanceSettings(
                 config.intValue("auto.balance.max.absent.brokers"),
                 config.intValue("auto.balance.disk.percent"),
                 config.longValue("auto.balance.bytes.per.second"),
+                config.longValue(DELETE_DELAY),
                 config.intValue(MIN_INSYNC));
     }
 
     private static Map<String, String> dynamic(MetadataImage image, String resource) {
         var values = new HashMap<>(image.configs().of(ResourceType.BROKER, resource));
-        values.keySet().removeIf(key -> !key.startsWith(PREFIX) && !key.equals(MIN_INSYNC));
+        values.keySet()
+                .removeIf(key -> !key.startsWith(PREFIX) && !key.equals(MIN_INSYNC) && !key.equals(DELETE_DELAY));
         return DynamicConfigs.usable(values, !resource.isEmpty());
     }
 

@@ -13,6 +13,8 @@ import java.util.TreeMap;
 import io.barnabas.broker.client.balance.Move;
 import io.barnabas.broker.client.balance.ThrottleRates;
 import io.barnabas.broker.text.Size;
+import io.barnabas.metadata.image.MoveCause;
+import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.TopicPartition;
 /** Follows the sizes of the partitions that are being reassigned: how fast clients write, and which copies stand still. */
 final class CopyProgress {
@@ -31,11 +33,14 @@ final class CopyProgress {
     private record WatchedCopy(
             List<Integer> replicas, int leader, long sinceMs, Map<Integer, Long> copied, Deque<SizeSample> ofLeader) {}
 
+    /** The copies of one broker that take turns under one throttle. */
+    private record CopyLane(int broker, boolean isOwn, boolean isOfJob) {}
+
     private final Map<TopicPartition, WatchedCopy> copies = new HashMap<>();
     /** When a copy on this broker last grew. */
-    private final Map<Integer, Long> receivedMs = new HashMap<>();
+    private final Map<CopyLane, Long> receivedMs = new HashMap<>();
     /** When a copy from this leader last grew. */
-    private final Map<Integer, Long> sentMs = new HashMap<>();
+    private final Map<CopyLane, Long> sentMs = new HashMap<>();
     /** What all reassignments had left to copy. */
     private final Deque<SizeSample> left = new ArrayDeque<>();
 
@@ -44,8 +49,8 @@ final class CopyProgress {
     void observe(Situation next) {
         now = next;
         copies.keySet().retainAll(now.reassignments().underWay().keySet());
-        receivedMs.keySet().retainAll(now.brokers());
-        sentMs.keySet().retainAll(now.brokers());
+        receivedMs.keySet().removeIf(lane -> !now.brokers().contains(lane.broker()));
+        sentMs.keySet().removeIf(lane -> !now.brokers().contains(lane.broker()));
         var moves = now.reassignments().moves();
         moves.forEach(this::measure);
         slide(
@@ -68,8 +73,8 @@ final class CopyProgress {
         for (int id : awaited(move)) {
             long size = Math.max(0, now.disks().sizeOn(id, name));
             if (size != Objects.requireNonNullElse(copy.copied().put(id, size), 0L)) {
-                receivedMs.put(id, now.nowMs());
-                sentMs.put(leader, now.nowMs());
+                receivedMs.put(lane(move, id), now.nowMs());
+                sentMs.put(lane(move, leader), now.nowMs());
             }
         }
         long size = now.disks().sizeOn(leader, name);
@@ -133,22 +138,40 @@ final class CopyProgress {
     }
 
     /**
-     * Tells whether a broker has copied nothing for too long. While another copy to it or from the same leader grows,
+     * Tells whether a broker has copied nothing for so long. While another copy to it or from the same leader grows,
      * this one may only be waiting for its turn under the throttle.
      */
-    boolean isStalled(Move move, int target) {
+    boolean isStalled(Move move, int target, long forMs) {
         var copy = copies.get(move.partition());
-        long lastMs = Math.max(lastReceivedMs(copy, target), sentMs.getOrDefault(copy.leader(), copy.sinceMs()));
-        return (now.disks().isKnown(target) || !now.isUp(target))
-                && now.nowMs() - lastMs >= now.settings().stallMs();
+        long lastMs =
+                Math.max(lastReceivedMs(move, target), sentMs.getOrDefault(lane(move, copy.leader()), copy.sinceMs()));
+        return (now.disks().isKnown(target) || !now.isUp(target)) && now.nowMs() - lastMs >= forMs;
     }
 
     boolean isStalled(Move move) {
-        return awaited(move).stream().anyMatch(id -> isStalled(move, id));
+        return awaited(move).stream()
+                .anyMatch(id -> isStalled(move, id, now.settings().stallMs()));
     }
 
-    private long lastReceivedMs(WatchedCopy copy, int target) {
-        return Math.max(copy.sinceMs(), receivedMs.getOrDefault(target, copy.sinceMs()));
+    boolean lacksLeaderFor(Move move, long ms) {
+        var copy = copies.get(move.partition());
+        return copy.leader() == PartitionImage.NO_LEADER && now.nowMs() - copy.sinceMs() >= ms;
+    }
+
+    /** Whether all copies together have gained nothing for long. Single ones say little under a throttle. */
+    boolean losesGround() {
+        return now.nowMs() - left.getFirst().timeMs() >= SLOW_MS
+                && left.getLast().bytes() >= left.getFirst().bytes();
+    }
+
+    private long lastReceivedMs(Move move, int target) {
+        return Math.max(
+                copies.get(move.partition()).sinceMs(), receivedMs.getOrDefault(lane(move, target), Long.MIN_VALUE));
+    }
+
+    private CopyLane lane(Move move, int broker) {
+        var own = now.reassignments().own(move.partition());
+        return new CopyLane(broker, own != null, own != null && own.cause() == MoveCause.JOB);
     }
 
     /** Returns a sentence for each reason why some of these moves do not get on. */
@@ -156,15 +179,13 @@ final class CopyProgress {
         Map<String, List<Move>> stuck = new TreeMap<>();
         for (var move : moves) {
             awaited(move).stream()
-                    .filter(id -> now.nowMs() - lastReceivedMs(copies.get(move.partition()), id) >= STUCK_MS)
+                    .filter(id -> now.nowMs() - lastReceivedMs(move, id) >= STUCK_MS)
                     .flatMap(id -> fault(move, id).stream())
                     .findFirst()
                     .ifPresent(reason -> stuck.computeIfAbsent(reason, key -> new ArrayList<>())
                             .add(move));
         }
-        boolean losesGround = now.nowMs() - left.getFirst().timeMs() >= SLOW_MS
-                && left.getLast().bytes() >= left.getFirst().bytes();
-        if (stuck.isEmpty() && losesGround && !moves.isEmpty()) {
+        if (stuck.isEmpty() && losesGround() && !moves.isEmpty()) {
             long used = usedRate(moves);
             stuck.put(
                     "the new replicas do not catch up. "

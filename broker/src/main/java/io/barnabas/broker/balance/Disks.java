@@ -46,7 +46,9 @@ final class Disks {
             }
         }
         var space = new DiskSpace(Math.max(0, Math.min(usage.freeBytes(), usage.totalBytes())), usage.totalBytes());
-        return new ReportedDirectory(usage.directoryId(), usage.device(), usage.cordoned(), space, sizes);
+        // Directories with quotas share a device, but not their size. Release 0.3.0 names neither directory nor device.
+        long device = usage.directoryId().equals(Uuid.ZERO) ? 0 : 31 * usage.device() + usage.totalBytes();
+        return new ReportedDirectory(usage.directoryId(), device, usage.cordoned(), space, sizes);
     }
 
     void keepOnly(Set<Integer> brokers) {

@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.balance.BrokerState;
+import io.barnabas.broker.client.balance.DiskLimits;
 import io.barnabas.broker.client.balance.JobPlanner;
 import io.barnabas.broker.client.balance.Layout;
 import io.barnabas.broker.client.balance.Move;
@@ -90,8 +92,8 @@ final class JobRules {
         nextPlanMs = movedMs;
     }
 
-    void gaveUp(Step step) {
-        givenUp.putIfAbsent(step.faultyBroker(), "The move of " + step.partition() + " was given up. " + step.reason());
+    void gaveUp(TopicPartition name, int target, String reason) {
+        givenUp.putIfAbsent(target, "The move of " + name + " was given up. " + reason);
         batches.clear();
     }
 
@@ -115,8 +117,10 @@ final class JobRules {
         waitingFor = Optional.empty();
         if (!planner.awaitedFirst().isEmpty() || areRepairsWaiting) {
             awaited = planner.awaitedFirst();
+            waitingFor =
+                    Optional.of("Waiting for repairs, which come first ...").filter(sentence -> areRepairsWaiting);
             moved();
-            return MoverAction.NONE;
+            return awaitMoves();
         }
         if (!silentBrokers().isEmpty() && now.nowMs() - movedMs < RETURN_MS) {
             if (now.nowMs() - movedMs >= CopyProgress.STUCK_MS) {
@@ -140,21 +144,23 @@ final class JobRules {
                 "Waiting up to " + (RETURN_MS / 1_000) + " s for the brokers " + brokers + ", which " + which + " ...");
     }
 
+    private boolean hasGoneDown(int broker) {
+        return job().expectedBrokers().contains(broker) && broker != task.brokerId() && !now.isUp(broker);
+    }
+
     private MoverAction plan(JobPlanner planner) {
-        var away = now.brokers(broker -> job().expectedBrokers().contains(broker)
-                && broker != task.brokerId()
-                && !now.isUp(broker)
-                && !now.presence().isAwayFor(broker, RETURN_MS, now.nowMs()));
+        var away =
+                now.brokers(broker -> hasGoneDown(broker) && !now.presence().isAwayFor(broker, RETURN_MS, now.nowMs()));
         if (!away.isEmpty()) {
             waitForBrokers(away, "went down");
             // One that returns needs time for its first report.
             moved();
         }
-        if (!away.isEmpty() || now.nowMs() < nextPlanMs) {
+        if (!away.isEmpty() || awaitsDeletions() || now.nowMs() < nextPlanMs) {
             return MoverAction.NONE;
         }
         nextPlanMs = now.nowMs() + REPLAN_MS;
-        var plan = planner.plan(layout());
+        var plan = withoutWeakening(planner.plan(layout()));
         if (!plan.isEmpty() && ++plans < MAX_PLANS) {
             batches.addAll(MoveBatches.of(plan.moves()));
             return begin(batches.remove(), planner);
@@ -163,7 +169,48 @@ final class JobRules {
                 .filter(move ->
                         planner.awaitedLast().contains(move) || (isOwn(move) && !planner.replaces(move.partition())))
                 .toList();
-        return awaited.isEmpty() ? finish(obstacles(plan)) : MoverAction.NONE;
+        return awaited.isEmpty() ? finish(obstacles(plan)) : awaitMoves();
+    }
+
+    /** A move without a leader can neither end nor be cancelled, and a running job holds up the automatic balance. */
+    private MoverAction awaitMoves() {
+        long patienceMs = Math.max(RETURN_MS, now.settings().stallMs());
+        return !awaited.isEmpty() && awaited.stream().allMatch(move -> progress.lacksLeaderFor(move, patienceMs))
+                ? end(List.of(new Plan.Obstacle(
+                        Move.names(awaited),
+                        "There is no leader to copy from. Start its broker, and run the command again.")))
+                : MoverAction.NONE;
+    }
+
+    /** A moved replica is deleted some time later. Until then, a plan would relieve its disk a second time. */
+    private boolean awaitsDeletions() {
+        var room = new DiskRoom(now);
+        var filling = now.brokers(broker -> answers(broker)
+                && broker != task.brokerId()
+                && room.allDisks(broker).usedPercent() > DiskLimits.DEFAULT.relievePercent());
+        if (filling.isEmpty()
+                || job().bytesDone() == 0
+                || task.kind() == MoveTask.Kind.REPLICATE
+                || now.nowMs() - movedMs - CopyProgress.STUCK_MS
+                        > now.settings().deleteDelayMs()) {
+            return false;
+        }
+        waitingFor =
+                Optional.of("Waiting until the brokers " + filling + " have deleted the replicas that have moved ...");
+        return true;
+    }
+
+    /** The command refuses this too, but a topic may be created or changed while the job runs. */
+    private Plan withoutWeakening(Plan plan) {
+        var weakens = plan.moves().stream()
+                .collect(Collectors.partitioningBy(move -> task.kind() == MoveTask.Kind.REPLICATE
+                        && !MoveTask.TOPICS_WITH_OWN_MINIMUM.contains(move.topic())
+                        && move.after().size() < Math.min(move.before().size(), now.minInsyncReplicas(move.topic()))));
+        var obstacles = new ArrayList<>(plan.obstacles());
+        weakens.get(true)
+                .forEach(move -> obstacles.add(new Plan.Obstacle(
+                        move.partition().toString(), "Its min.insync.replicas promises more replicas.")));
+        return new Plan(weakens.get(false), obstacles, plan.before(), plan.after());
     }
 
     private Layout layout() {
@@ -219,6 +266,9 @@ final class JobRules {
                 || !plan.isEmpty()
                 || !plan.obstacles().isEmpty()) {
             givenUp.forEach((broker, reason) -> obstacles.add(new Plan.Obstacle("broker " + broker, reason)));
+            now.brokers(broker -> hasGoneDown(broker) && !givenUp.containsKey(broker))
+                    .forEach(broker ->
+                            obstacles.add(new Plan.Obstacle("broker " + broker, "It went down during the job.")));
             silentBrokers()
                     .forEach(broker ->
                             obstacles.add(new Plan.Obstacle("broker " + broker, "It does not report its disks.")));
@@ -256,6 +306,10 @@ final class JobRules {
         if (elected.addAll(due)) {
             return new MoverAction.ElectPreferred(due);
         }
+        return end(obstacles);
+    }
+
+    private MoverAction end(List<Plan.Obstacle> obstacles) {
         var ended = job().toRecord(MoveJobState.ENDED)
                 .elected((int) elected.stream().filter(this::hasPreferredLeader).count());
         return new MoverAction.StoreRecords(List.of(ended.obstacles(stored(obstacles))));

@@ -32,7 +32,7 @@ final class MoverRules {
     private final Reassignments reassignments = new Reassignments();
     private final CopyProgress progress = new CopyProgress();
     private final BalanceRules automatic = new BalanceRules(progress);
-    /** When a copy to this broker was last seen to have stalled, although the broker was up. */
+    /** When a copy to this broker last stalled, or found no room in a heap. */
     private final Map<Integer, Long> stalledMs = new TreeMap<>();
     /** The sizes of moving partitions, since a broker that loses a replica stops reporting it. */
     private final Map<TopicPartition, Long> sizes = new HashMap<>();
@@ -79,13 +79,24 @@ final class MoverRules {
     void accepted(Step step) {
         expect(step);
         if (step.faultyBroker() >= 0 && step.move() != null && step.move().cause() == MoveCause.JOB && job != null) {
-            job.gaveUp(step);
+            job.gaveUp(step.partition(), step.faultyBroker(), step.reason());
         }
     }
 
     /** The controller has refused this step. */
     void refused(Step step) {
         automatic.refused(step);
+    }
+
+    /** The planner does not know the heaps, and would choose this target again and again. */
+    void lacksHeap(Step step, String reason) {
+        for (int target : step.move().move().added()) {
+            if (step.move().cause() == MoveCause.JOB) {
+                job.gaveUp(step.partition(), target, reason);
+            } else {
+                stalledMs.put(target, now.nowMs());
+            }
+        }
     }
 
     /** The controller may or may not have committed an action with these steps. The next image shows it. */
@@ -215,12 +226,13 @@ final class MoverRules {
         if ((own != null || reassignments.isInherited(move.partition())) && percent > settings.giveUpPercent(cause)) {
             return "A disk of its target, broker " + target + ", is " + Math.round(percent) + " % full.";
         }
+        // A broker that has restarted gets more time, but not with each restart.
+        long stallMs = settings.stallMs() + (presence.isUpFor(target, settings.stallMs(), now.nowMs()) ? 0 : awayMs);
         if (own != null
-                && presence.isUpFor(target, settings.stallMs(), now.nowMs())
                 && now.isUp(now.partition(move.partition()).leader())
-                && progress.isStalled(move, target)) {
+                && progress.isStalled(move, target, stallMs)) {
             stalledMs.put(target, now.nowMs());
-            return "Its target, broker " + target + ", has copied nothing for " + (settings.stallMs() / 1_000)
+            return "Its target, broker " + target + ", has copied nothing for " + (stallMs / 1_000)
                     + " s. Its log says why.";
         }
         return null;
@@ -235,9 +247,11 @@ final class MoverRules {
         return automatic.status(stalledMs.keySet());
     }
 
-    /** Counts the reassignments that stand still, whoever began them. */
+    /** Counts the reassignments that stand still or do not catch up, whoever began them. */
     int stalledMoves() {
-        return (int) reassignments.moves().stream().filter(progress::isStalled).count();
+        return (int) reassignments.moves().stream()
+                .filter(move -> progress.losesGround() || progress.isStalled(move))
+                .count();
     }
 
     JobProgress jobProgress() {

@@ -2,7 +2,6 @@ package io.barnabas.broker.balance;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -143,7 +142,8 @@ public final class ReplicaMover implements AutoCloseable {
         } else if (broker == null || broker.epoch() != usage.brokerEpoch()) {
             response.errorCode(ErrorCode.STALE_BROKER_EPOCH.code());
         } else if (isEnabled()) {
-            reports.put(usage.brokerId(), usage);
+            // Release 0.3.0 does not say when it has measured.
+            reports.put(usage.brokerId(), usage.metadataIndex() < 0 ? usage.measuredMs(nowMs()) : usage);
         }
         return CompletableFuture.completedFuture(response);
     }
@@ -224,7 +224,7 @@ public final class ReplicaMover implements AutoCloseable {
             await(
                     controller.move(steps.stream().map(Step::request).toList(), seen),
                     steps,
-                    accepted -> moved(steps, accepted));
+                    outcomes -> moved(steps, outcomes));
         } else if (action instanceof MoverAction.StoreRecords store) {
             await(controller.storeMoves(store.records(), seen.moves()), List.of(), isStored -> {
                 if (isStored) {
@@ -277,11 +277,15 @@ public final class ReplicaMover implements AutoCloseable {
         }));
     }
 
-    private void moved(List<Step> steps, Set<PlannedMove> accepted) {
+    private void moved(List<Step> steps, PlannedMove.Outcomes outcomes) {
         for (var step : steps) {
-            if (accepted.contains(step.request())) {
+            if (outcomes.accepted().contains(step.request())) {
                 rules.accepted(step);
                 journal.accepted(step);
+            } else if (outcomes.lackingHeap().containsKey(step.request())) {
+                var reason = outcomes.lackingHeap().get(step.request());
+                LOG.warn("{} cannot be moved. {}", step.partition(), reason);
+                rules.lacksHeap(step, reason);
             } else {
                 rules.refused(step);
             }

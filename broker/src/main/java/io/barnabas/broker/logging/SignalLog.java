@@ -29,6 +29,17 @@ public final class SignalLog {
         }
     }
 
+    /** Lets SIGHUP end the process without shutdown hooks, unless it is ignored. */
+    public static void endAtOnceOnHangUp() {
+        try {
+            if (Signal.handle(new Signal("HUP"), SignalHandler.SIG_DFL) == SignalHandler.SIG_IGN) {
+                Signal.handle(new Signal("HUP"), SignalHandler.SIG_IGN);
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.debug("The JVM does not handle SIGHUP: {}", e.getMessage());
+        }
+    }
+
     private static void logSignal(String name) {
         var usual = new CompletableFuture<SignalHandler>();
         var before = Signal.handle(new Signal(name), signal -> {

@@ -152,7 +152,15 @@ final class Groups {
         group.members().forEach(member -> member.assignment().forEach(partition -> readers.put(partition, member)));
         var partitions = new TreeSet<>(committed.keySet());
         partitions.addAll(readers.keySet());
-        var ends = client.partitions().offsetsNow(partitions, Topics.LATEST);
+        // Asking for a hidden topic by name would be logged as a refusal of the visitor.
+        var visible = client.metadata(null).topics();
+        var ends = client.partitions()
+                .knowing(visible)
+                .offsetsNow(
+                        PartitionAdmin.partitionsOf(visible).stream()
+                                .filter(partitions::contains)
+                                .toList(),
+                        Topics.LATEST);
         List<Object> positions = new ArrayList<>();
         for (var partition : partitions) {
             Long offset = committed.get(partition);

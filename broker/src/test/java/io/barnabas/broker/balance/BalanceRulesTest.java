@@ -8,6 +8,7 @@ import io.barnabas.metadata.controller.LegacyMoveNote;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.ReplicaMove;
+import io.barnabas.protocol.move.MoveTask;
 import org.junit.jupiter.api.Test;
 
 import static io.barnabas.broker.balance.BalanceWorld.ABSENT_S;
@@ -410,6 +411,63 @@ class BalanceRulesTest {
         world.pass(2 * ABSENT_S);
         assertFalse(world.givenUp.isEmpty());
         assertEquals(0, world.replicasOn(4));
+    }
+
+    /** Returns the target of the repair of t-0, which has lost broker 2. */
+    private static int beginRepair(BalanceWorld world) {
+        world.copies = false;
+        world.stop(2);
+        world.pass(ABSENT_S + 2);
+        return world.partition(0).addingReplicas().get(0);
+    }
+
+    @Test
+    void aRepairGoesAroundAFullHeap() {
+        var world = settled(4, 1, 2);
+        world.fullHeaps.add(3);
+        world.stop(2);
+        world.pass(ABSENT_S + 10);
+        assertEquals(List.of(1, 4), world.partition(0).replicas());
+    }
+
+    @Test
+    void aRepairGoesAroundABrokerInACrashLoop() {
+        var world = settled(4, 1, 2);
+        int target = beginRepair(world);
+        world.cutOff.add(target);
+        world.copies = true;
+        for (int i = 0; i < 5; i++) {
+            world.stop(target);
+            world.pass(5);
+            world.start(target);
+            world.pass(20);
+        }
+        assertEquals(0, world.replicasOn(2));
+    }
+
+    @Test
+    void aSlowJobDoesNotHideAStalledRepairFromTheSameLeader() {
+        var world = new BalanceWorld(5, 2, 2);
+        world.reassign(1, List.of(1, 3));
+        world.pass(1);
+        world.submit(MoveTask.remove(3));
+        world.pass(1);
+        world.cutOff.add(beginRepair(world));
+        world.pass(CopyProgress.SLOW_MS / 1_000 + 3);
+        assertEquals(
+                List.of(MoveCause.REPAIR),
+                world.givenUp.stream().map(step -> step.move().cause()).toList());
+    }
+
+    @Test
+    void aMoveThatNeverCatchesUpIsCounted() {
+        var world = settled(4, 1, 2);
+        beginRepair(world);
+        for (int second = 0; second < 40; second++) {
+            world.partitionBytes += 100;
+            world.pass(1);
+        }
+        assertEquals(1, world.stalledMoves());
     }
 
     @Test

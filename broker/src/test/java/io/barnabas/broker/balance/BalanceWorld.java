@@ -37,6 +37,7 @@ final class BalanceWorld {
     static final int ABSENT_S = 100;
     static final int STABLE_S = 20;
     static final int PAUSE_S = 400;
+    static final int DELETE_DELAY_S = 60;
     static final int MAX_MOVES = 2;
     static final long RATE = 2_000;
     static final long DISK_BYTES = 1_000_000;
@@ -55,6 +56,9 @@ final class BalanceWorld {
     final Set<Integer> cutOff = new HashSet<>();
     /** What fills the second disk of a broker besides its replicas, if it has one. */
     final Map<Integer, Long> secondDisks = new HashMap<>();
+
+    /** The brokers to which the controller adds no replica. */
+    final Set<Integer> fullHeaps = new HashSet<>();
 
     boolean automatic = true;
     /** Whether reassignments finish within a second. Otherwise they copy a byte in that time. */
@@ -93,7 +97,17 @@ final class BalanceWorld {
 
     private BalanceSettings settings() {
         return new BalanceSettings(
-                automatic, 1_000, ABSENT_S * 1_000L, STABLE_S * 1_000L, PAUSE_S * 1_000L, MAX_MOVES, 1, 85, RATE, 1);
+                automatic,
+                1_000,
+                ABSENT_S * 1_000L,
+                STABLE_S * 1_000L,
+                PAUSE_S * 1_000L,
+                MAX_MOVES,
+                1,
+                85,
+                RATE,
+                DELETE_DELAY_S * 1_000L,
+                1);
     }
 
     void pass(int seconds) {
@@ -135,6 +149,10 @@ final class BalanceWorld {
         int index = step.request().partition();
         assertEquals(partition(index).partitionEpoch(), step.request().partitionEpoch());
         var move = step.request().begins();
+        if (move != null && !Collections.disjoint(step.move().move().added(), fullHeaps)) {
+            rules.lacksHeap(step, "The heap is full.");
+            return;
+        }
         if (move == null) {
             givenUp.add(step);
             apply(new ReplicaMoveRecord().topicId(TOPIC).partitionId(index).removed(true));

@@ -145,6 +145,58 @@ class JobRulesTest {
     }
 
     @Test
+    void aBalanceThatHasLostABrokerIsNotDone() {
+        create(2, 6, 1);
+        world.start(3);
+        world.submit(MoveTask.BALANCE);
+        world.stop(3);
+        assertEnds(JobRules.RETURN_MS / 1_000 + 5, "broker 3");
+    }
+
+    @Test
+    void aJobDoesNotWaitForEverForAPartitionWithoutALeader() {
+        beginOneMove();
+        List.of(1, 2).forEach(world::stop);
+        world.pass(JobRules.RETURN_MS / 1_000 + 5);
+        assertEquals(
+                List.of("t-0"),
+                world.job().obstacles().stream().map(each -> each.subject()).toList());
+    }
+
+    @Test
+    void aDiskIsRelievedOnlyOnceThoughItsReplicasAreDeletedLater() {
+        create(4, 80, 1);
+        world.partitionBytes = 20_000;
+        world.otherBytes.put(1, 470_000L);
+        world.submit(MoveTask.BALANCE);
+        world.pass(1);
+        world.otherBytes.put(1, 550_000L);
+        world.pass(BalanceWorld.DELETE_DELAY_S);
+        assertEquals(16, world.replicasOn(1));
+        world.otherBytes.put(1, 470_000L);
+        // It has no room for its share.
+        assertEnds(10, "broker 1");
+        assertEquals(16, world.replicasOn(1));
+    }
+
+    @Test
+    void aFullHeapIsAnObstacle() {
+        create(2, 1, 1);
+        world.fullHeaps.add(2);
+        world.submit(MoveTask.replicate(List.of(), 2));
+        assertEnds(5, "broker 2", "t-0");
+    }
+
+    @Test
+    void aTopicKeepsAsManyReplicasAsItsMinimumPromises() {
+        create(2, 1, 2);
+        world.submit(MoveTask.replicate(List.of(), 1));
+        world.setForTopic("min.insync.replicas", "2");
+        assertEnds(5, "t-0");
+        assertEquals(List.of(), world.begun);
+    }
+
+    @Test
     void nothingMovesToADiskOfUnknownSize() {
         create(2, 1, 1);
         world.reports = false;

@@ -94,7 +94,7 @@ class MoveJobSimulation {
             settings.put("num.replica.fetchers", "1");
             settings.put("replica.fetch.wait.max.ms", "2000");
             settings.put("broker.heartbeat.interval.ms", "1000");
-            cluster = new SimulatedCluster(events, BrokerFates.VOTERS, false, 2, settings);
+            cluster = new SimulatedCluster(events, BrokerFates.VOTERS, false, hasFaults ? 2 : 1, settings);
         }
 
         /** Returns the moves of the jobs that have reached their goal. */

@@ -420,4 +420,37 @@ class SecuredPageIT {
             }
         }
     }
+
+    private static String refusals() throws Exception {
+        return send("GET", url + "/metrics", "Authorization", "Bearer " + TOKEN)
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("barnabas_authorization_refusals_total"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void lookingAtAGroupWithAHiddenTopicIsNoRefusal() throws Exception {
+        admin.createAcls(List.of(acl("alice", "*", ResourceType.GROUP, "mixed")))
+                .all()
+                .get();
+        var settings = broker.clientSettings();
+        settings.putAll(Map.of(
+                "group.id",
+                "mixed",
+                "group.protocol",
+                "classic",
+                "enable.auto.commit",
+                "false",
+                "auto.offset.reset",
+                "earliest"));
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of("hidden-name"));
+            Wait.until(() -> !consumer.poll(Duration.ofMillis(50)).isEmpty());
+            var before = refusals();
+            var body = getAs(ALICE, "/api/group?id=mixed").body();
+            assertEquals(before, refusals(), body);
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.barnabas.compat.programs;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -176,6 +178,9 @@ class ResizingIT {
         run("cluster add --yes --port " + port(3));
         var replicate = "topic replicate --all --replicas 3 --yes --server " + address(1);
         kill(beginToMove(replicate + SLOWLY));
+        var status = begin("cluster status").await(PATIENCE).out();
+        assertTrue(status.contains("The job of \"barnabas topic replicate\" is moving replicas."), status);
+        hangUp(begin(replicate + SLOWLY));
         run(replicate);
         run("config set broker default min.insync.replicas=2 --server " + address(1));
         run("cluster balance --yes");
@@ -211,6 +216,17 @@ class ResizingIT {
         command.close();
         var outcome = command.await(PATIENCE);
         assertEquals(KILLED, outcome.status(), outcome::toString);
+    }
+
+    /** A terminal that closes must not pause the job. */
+    private void hangUp(ChildProcess command) throws Exception {
+        await(
+                "the command watches its job",
+                () -> !command.isAlive() || Files.readString(command.out()).contains("% of"));
+        succeed(ChildProcess.start(
+                folder, "hang-up", null, List.of("sh", "-c", "kill -HUP " + command.pid() + " || :")));
+        var outcome = command.await(PATIENCE);
+        assertFalse(outcome.out().contains("Interrupted"), outcome::toString);
     }
 
     private void killAndStart(int node) throws Exception {

@@ -2,7 +2,6 @@ package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -255,11 +254,11 @@ public final class Controller implements AutoCloseable {
     }
 
     /**
-     * Applies the moves that are still valid, at most one for each partition, and returns these.
+     * Applies the moves that are still valid, at most one for each partition.
      *
      * @param plannedOn what the plan saw. If a broker has gone since, or the job has changed, no move is valid
      */
-    public CompletionStage<Set<PlannedMove>> move(List<PlannedMove> moves, MetadataImage plannedOn) {
+    public CompletionStage<PlannedMove.Outcomes> move(List<PlannedMove> moves, MetadataImage plannedOn) {
         return callWithHandover(now -> plannedMoves.apply(now, moves, plannedOn));
     }
 
@@ -273,8 +272,9 @@ public final class Controller implements AutoCloseable {
         return callWithHandover(now -> moveJobs(now).cancel(seen, reason));
     }
 
-    public CompletionStage<AlterMoveJobResponse> alterMoveJob(AlterMoveJobRequest request, String requester) {
-        return callWithHandover(now -> moveJobs(now).alter(request, requester));
+    public CompletionStage<AlterMoveJobResponse> alterMoveJob(
+            AlterMoveJobRequest request, long wallClockMs, String requester) {
+        return callWithHandover(now -> moveJobs(now).alter(request, wallClockMs, requester));
     }
 
     private MoveJobsDecider moveJobs(MetadataImage now) {

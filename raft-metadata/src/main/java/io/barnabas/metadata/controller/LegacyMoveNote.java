@@ -42,6 +42,9 @@ public final class LegacyMoveNote {
             "follower.replication.throttled.replicas",
             EffectiveConfigs.MIN_INSYNC_REPLICAS);
     private static final String REMOVAL = "cluster remove ";
+    /** After this time without a new note, commands of 0.3.0 take over from each other. */
+    private static final long SILENT_MS = 20_000;
+
     private static final byte SET = 0;
     private static final byte DELETE = 1;
 
@@ -55,6 +58,7 @@ public final class LegacyMoveNote {
     private final List<ReplicaMove> moves = new ArrayList<>();
     private final MoveTask task;
     private final long rate;
+    private final long writtenMs;
 
     /** Returns null if there is no note. */
     public static String text(MetadataImage image) {
@@ -67,11 +71,17 @@ public final class LegacyMoveNote {
         try {
             var entries = List.of(text(image).split(";", -1));
             var head = entries.get(0).split(" ", 3);
-            var unusedTime = Long.parseLong(head[1]);
+            writtenMs = Long.parseLong(head[1]);
             task = head[2].startsWith(REMOVAL)
                     ? MoveTask.remove(Integer.parseInt(head[2].substring(REMOVAL.length())))
                     : head[2].startsWith("topic") ? MoveTask.replicate(List.of(), 0) : MoveTask.BALANCE;
             entries.stream().skip(1).filter(entry -> !entry.startsWith("move ")).forEach(this::readConfig);
+            // The commands only ever lowered a minimum, so restoring one must not lower it.
+            earlier.entrySet()
+                    .removeIf(each -> each.getKey().key().equals(EffectiveConfigs.MIN_INSYNC_REPLICAS)
+                            && each.getValue() != null
+                            && Integer.parseInt(each.getValue().strip())
+                                    < Integer.parseInt(ofCommand.getOrDefault(each.getKey(), "0")));
             var noted = ofCommand.get(new NotedConfig(ResourceType.BROKER, "", LEADER_RATE));
             rate = noted == null ? MoveTask.DEFAULT_RATE : Math.max(MoveTask.LOWEST_RATE, Long.parseLong(noted));
             entries.stream().filter(entry -> entry.startsWith("move ")).forEach(this::readMove);
@@ -113,6 +123,13 @@ public final class LegacyMoveNote {
 
     private static List<Integer> ids(String text) {
         return Stream.of(text.split(",", -1)).map(Integer::valueOf).distinct().toList();
+    }
+
+    /** A command whose clock differs much counts as dead. That is safe, because it ends when it misses its lock. */
+    boolean isCommandAtWork(long wallClockMs) {
+        return image.configs().of(ResourceType.BROKER, "").containsKey(LOCK)
+                && writtenMs > wallClockMs - SILENT_MS
+                && writtenMs < wallClockMs + SILENT_MS;
     }
 
     MoveTask task() {

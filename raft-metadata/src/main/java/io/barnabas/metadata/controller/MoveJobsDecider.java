@@ -45,12 +45,12 @@ final class MoveJobsDecider {
         this.configs = configs;
     }
 
-    Decision<AlterMoveJobResponse> alter(AlterMoveJobRequest request, String requester) {
+    Decision<AlterMoveJobResponse> alter(AlterMoveJobRequest request, long wallClockMs, String requester) {
         try {
             var action = EnumCodes.decode(MoveJobAction.values(), request.action());
             var response =
                     switch (action) {
-                        case SUBMIT -> submit(request);
+                        case SUBMIT -> submit(request, wallClockMs);
                         case PAUSE -> pause(request.jobId());
                         case CANCEL -> {
                             adoptLegacyNote();
@@ -124,7 +124,7 @@ final class MoveJobsDecider {
         return new Decision<>(records, other.response(), note, other.divisible());
     }
 
-    private AlterMoveJobResponse submit(AlterMoveJobRequest request) {
+    private AlterMoveJobResponse submit(AlterMoveJobRequest request, long wallClockMs) {
         var task = MoveTask.of(new MoveTaskRecord()
                 .kind(request.kind())
                 .brokerId(request.brokerId())
@@ -132,6 +132,11 @@ final class MoveJobsDecider {
                 .replicationFactor(request.replicationFactor()));
         long rate = request.bytesPerSecond();
         check(task, rate);
+        if (LegacyMoveNote.text(image) != null && new LegacyMoveNote(image).isCommandAtWork(wallClockMs)) {
+            throw new ApiException(
+                    ErrorCode.OPERATION_NOT_ATTEMPTED,
+                    "A command of release 0.3.0 is moving replicas, or did so a moment ago.");
+        }
         adoptLegacyNote();
         if (job().isRunning()) {
             write(job().toRecord().bytesPerSecond(rate));

@@ -1,5 +1,8 @@
 package io.barnabas.metadata.controller;
 
+import java.util.Map;
+import java.util.Set;
+
 import io.barnabas.metadata.image.ReplicaMove;
 import io.barnabas.protocol.Uuid;
 
@@ -10,6 +13,9 @@ import io.barnabas.protocol.Uuid;
  * @param begins null to cancel the reassignment of the partition
  */
 public record PlannedMove(Uuid topicId, int partition, int partitionEpoch, ReplicaMove begins) {
+    /** What became of some moves: those that were made, and why the heaps have no room for others. The rest is outdated. */
+    public record Outcomes(Set<PlannedMove> accepted, Map<PlannedMove, String> lackingHeap) {}
+
     public boolean cancels() {
         return begins == null;
     }

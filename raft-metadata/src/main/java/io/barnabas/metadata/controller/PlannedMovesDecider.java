@@ -1,6 +1,7 @@
 package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,8 +13,6 @@ import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.MovesImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.ReplicaMove;
-import io.barnabas.protocol.metadata.MoveJobRecord;
-import io.barnabas.protocol.move.MoveJobState;
 import io.barnabas.protocol.wire.ApiMessage;
 /**
  * Starts and cancels the controller's own reassignments. Nobody needs to watch these, so the rules are stricter than
@@ -37,16 +36,16 @@ final class PlannedMovesDecider {
                 : Decision.nothing(false);
     }
 
-    /** Responds with the moves that were accepted. Precondition: each is about another partition. */
-    Decision<Set<PlannedMove>> apply(MetadataImage image, List<PlannedMove> moves, MetadataImage plannedOn) {
+    /** Precondition: each move is about another partition. */
+    Decision<PlannedMove.Outcomes> apply(MetadataImage image, List<PlannedMove> moves, MetadataImage plannedOn) {
+        var outcomes = new PlannedMove.Outcomes(new HashSet<>(), new HashMap<>());
         var cluster = image.cluster();
         if (!image.moves().equals(plannedOn.moves())
                 || plannedOn.cluster().brokers().stream()
                         .anyMatch(broker -> broker.isActive() && !cluster.isActive(broker.id()))) {
             // The job may be cancelled, or too many brokers may be away now.
-            return Decision.nothing(Set.of());
+            return Decision.nothing(outcomes);
         }
-        var accepted = new HashSet<PlannedMove>();
         var records = new ArrayList<ApiMessage>();
         var room = configs.heapRoom(image);
         var elections = Elections.among(image, configs);
@@ -73,20 +72,12 @@ final class PlannedMovesDecider {
                             move.cancels() ? known.removal() : move.begins().toRecord()));
                 }
                 records.add(elections.reassign(topic, partition, next));
-                accepted.add(move);
-            } else if (move.begins().cause() == MoveCause.JOB && records.isEmpty()) {
-                // The planner does not know the heaps, and would choose this move again and again.
-                var obstacle = new MoveJobRecord.StoredObstacle()
-                        .subject(topic.name() + "-" + move.partition())
-                        .reason(tooMany.message());
-                return Decision.of(
-                        MovesImage.write(
-                                image,
-                                image.moves().job().toRecord(MoveJobState.ENDED).obstacles(List.of(obstacle))),
-                        Set.of());
+                outcomes.accepted().add(move);
+            } else {
+                outcomes.lackingHeap().put(move, tooMany.message());
             }
         }
-        return Decision.of(records, accepted);
+        return Decision.of(records, outcomes);
     }
 
     /** Otherwise a cancellation would take away all complete copies that are at hand. */

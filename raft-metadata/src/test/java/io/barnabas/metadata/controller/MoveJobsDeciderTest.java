@@ -37,6 +37,8 @@ class MoveJobsDeciderTest {
     private final Deciders deciders = new Deciders();
     private MetadataImage image = Deciders.topic(Deciders.cluster(1, 2, 3, 4), "t", 1, 1, 2);
 
+    private long wallClockMs;
+
     MoveJobsDeciderTest() {
         for (var broker : image.cluster().brokers()) {
             var upgraded = broker.toRecord();
@@ -64,7 +66,7 @@ class MoveJobsDeciderTest {
     }
 
     private AlterMoveJobResponse alter(AlterMoveJobRequest request) {
-        return commit(decider().alter(request, "User:a"));
+        return commit(decider().alter(request, wallClockMs, "User:a"));
     }
 
     private AlterMoveJobResponse alter(MoveJobAction action) {
@@ -240,6 +242,26 @@ class MoveJobsDeciderTest {
                 Map.of(FOLLOWERS, "*", LEADERS, "7:1", MINIMUM, "4"),
                 image.configs().of(ResourceType.TOPIC, "t"));
         assertEquals("20000", image.configs().of(ResourceType.BROKER, "").get(RATE));
+    }
+
+    @Test
+    void aJobWaitsWhileACommandOfTheEarlierReleaseIsAtWork() {
+        leaveRemovalOfEarlierRelease();
+        assertRefused(ErrorCode.OPERATION_NOT_ATTEMPTED, removal(1));
+        wallClockMs += 21_000;
+        assertEquals(1, alter(removal(1)).movesUnderWay());
+    }
+
+    @Test
+    void aNoteLowersNoMinimum() {
+        set(ResourceType.TOPIC, "t", MINIMUM, "2");
+        set(
+                ResourceType.BROKER,
+                "",
+                LegacyMoveNote.KEY,
+                "by 1 c;topic t " + MINIMUM + " 1|;set topic t " + MINIMUM + " 2|");
+        assertEquals(0, alter(removal(1)).errorCode());
+        assertEquals(Map.of(MINIMUM, "2"), image.configs().of(ResourceType.TOPIC, "t"));
     }
 
     @Test

@@ -35,9 +35,10 @@ class PlannedMovesDeciderTest {
     private boolean accepts(PlannedMove move) {
         var decision = decider.apply(image, List.of(move), image);
         image = image.applyAll(decision.records());
-        assertEquals(2 * decision.response().size(), decision.records().size());
+        assertEquals(
+                2 * decision.response().accepted().size(), decision.records().size());
         assertEquals(partition().isReassigning(), image.moves().isBusy());
-        return decision.response().contains(move);
+        return decision.response().accepted().contains(move);
     }
 
     private void change(PartitionChangeRecord change) {
@@ -83,7 +84,7 @@ class PlannedMovesDeciderTest {
     void nothingMovesIfABrokerHasGoneSinceThePlan() {
         var decision = decider.apply(Deciders.fence(image, 4), List.of(plan(1, 3)), image);
         assertEquals(List.of(), decision.records());
-        assertTrue(decision.response().isEmpty());
+        assertTrue(decision.response().accepted().isEmpty());
     }
 
     @Test

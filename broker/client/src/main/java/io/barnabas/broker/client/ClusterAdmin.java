@@ -29,6 +29,8 @@ import io.barnabas.protocol.message.UnregisterBrokerRequest;
 import io.barnabas.protocol.message.UnregisterBrokerResponse;
 import io.barnabas.protocol.message.UnregisterControllerRequest;
 import io.barnabas.protocol.message.UnregisterControllerResponse;
+import io.barnabas.protocol.message.UpdateFeaturesRequest;
+import io.barnabas.protocol.message.UpdateFeaturesResponse;
 
 /**
  * Describes the nodes of a cluster, and changes who belongs to it. A call for several brokers asks them at the same
@@ -144,6 +146,16 @@ public record ClusterAdmin(Client client) {
         RemoveRaftVoterResponse response = client.ask(
                 new RemoveRaftVoterRequest().clusterId(null).voterId(id).voterDirectoryId(directory));
         Client.check(response.errorCode(), response.errorMessage());
+    }
+
+    /** The caller checks the errors. */
+    public UpdateFeaturesResponse raiseFeatures(Map<String, Short> levels, boolean onlyChecks) {
+        var request = new UpdateFeaturesRequest().validateOnly(onlyChecks);
+        levels.forEach((feature, level) -> request.featureUpdates()
+                .add(new UpdateFeaturesRequest.FeatureUpdateKey()
+                        .feature(feature)
+                        .maxVersionLevel(level)));
+        return client.ask(request);
     }
 
     public void unregisterController(int id) {

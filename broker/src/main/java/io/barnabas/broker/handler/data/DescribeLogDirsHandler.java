@@ -98,8 +98,7 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
             return result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
         }
         try {
-            var store = Files.getFileStore(directory.path());
-            result.totalBytes(orMost(store.getTotalSpace())).usableBytes(orMost(store.getUsableSpace()));
+            measure(directory, result);
         } catch (IOException e) {
             LOG.warn("The size of the file system of {} cannot be read: {}", directory.path(), e.toString());
             return result.errorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
@@ -108,9 +107,15 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
                 .isCordoned(directory.isCordoned() && cluster.image().features().tracksCordonedDirectories());
     }
 
-    /** Java reports the size of a file system of more than 8 EiB as a negative number. */
-    private static long orMost(long bytes) {
-        return bytes < 0 ? Long.MAX_VALUE : bytes;
+    private static void measure(LogDirectory directory, DescribeLogDirsResult result) throws IOException {
+        var path = directory.path();
+        try {
+            result.totalBytes(directory.disk().totalBytes(path))
+                    .usableBytes(directory.disk().usableBytes(path));
+        } catch (IOException e) {
+            // A file system without a size, such as ramfs, has not failed.
+            result.totalBytes(Files.getFileStore(path).getTotalSpace()).usableBytes(0);
+        }
     }
 
     private List<DescribeLogDirsTopic> topics(LogDirectory directory, Set<TopicPartition> asked) {

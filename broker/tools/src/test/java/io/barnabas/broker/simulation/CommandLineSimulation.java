@@ -54,7 +54,6 @@ class CommandLineSimulation {
             site.crash(site.partition(written).leader(), Crash.KILL);
             assertPrints("kafka-get-offsets --topic orders", "orders:1:2");
             site.awaitRest();
-            // DescribeLogDirs measures the real file system, so the verdict on simulated disks says nothing.
             var status = execute("cluster status --json").text();
             assertTrue(status.contains("\"silentVoters\":[],\"voters\":[1,2,3]") && status.contains("4/4"), status);
             assertPrints("group describe shop --json", "\"lag\":2");
@@ -62,6 +61,9 @@ class CommandLineSimulation {
             assertPrints("acl allow anna read topic:invoices", "anna");
             assertPrints("acl list", "invoices");
             assertPrints("mirror finish", "has no mirror");
+            assertPrints("topic replicate orders --replicas 2 --yes", "Made 3 moves");
+            assertPrints("cluster balance --yes --json", "\"outcome\":\"done\"");
+            assertPrints("cluster status --wait --json", "\"healthy\":true");
             return events.fingerprint();
         }
     }

@@ -55,7 +55,7 @@ class ToolsArchitectureTest {
         var request = nameMatching("io\\.barnabas\\.protocol\\.message\\.\\w+Request");
         var rule = noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.tool\\.(Rehearsal|cluster\\.Upgrade)")
+                .haveNameNotMatching(".*\\.tool\\.Rehearsal")
                 .should()
                 .callCodeUnitWhere(target(owner(request)))
                 .orShould()

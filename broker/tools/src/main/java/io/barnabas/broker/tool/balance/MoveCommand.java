@@ -10,9 +10,11 @@ import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.Errors;
 import io.barnabas.broker.client.MoveJobAdmin;
 import io.barnabas.broker.client.balance.Plan;
+import io.barnabas.broker.logging.SignalLog;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.move.MoveJobState;
@@ -71,6 +73,8 @@ public final class MoveCommand {
             return Outcome.SHOWN;
         }
         jobs.requireSupport();
+        // A terminal that closes must not pause the job.
+        SignalLog.endAtOnceOnHangUp();
         try (var interruption = new Interruption()) {
             client.giveUpWhen(interruption::requested);
             var submitted = patiently(() -> jobs.submit(task, rate));
@@ -164,12 +168,12 @@ public final class MoveCommand {
             try {
                 return Optional.of(call.get());
             } catch (ApiException e) {
-                if (!Errors.isTemporary(e.error())) {
+                if (!Errors.isTemporary(e.error()) && e.error() != ErrorCode.OPERATION_NOT_ATTEMPTED) {
                     throw e;
                 }
                 if (clock.nowMs() >= tellMs && !clock.isInterrupted()) {
                     tellMs = Long.MAX_VALUE;
-                    report.notice(e.getMessage() + " Trying again until the cluster answers ...");
+                    report.notice(e.getMessage() + " Trying again until the cluster is ready ...");
                 }
                 clock.pause(POLLS.pauseMs(failures));
             }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.ClientClock;
@@ -33,10 +34,13 @@ record ClusterStatus(
         call.target().local().ifPresent(cluster -> cluster.need(node));
         var report = call.report();
         var dataOption = call.target().local().map(cluster -> NodeProcesses.dataOption(cluster, call.invocation()));
+        var last = new AtomicReference<ClusterState>();
         int code = new ClusterStatus(report, node, call.options().has("--wait"), dataOption, call.clock())
-                .show(call::state);
+                .show(() -> last.updateAndGet(earlier -> call.state()));
         // While nodes are down, further questions would only delay the report.
-        if (code == 0 && node.isEmpty()) {
+        if (node.isEmpty()
+                && last.get().controllerId() >= 0
+                && last.get().nodes().stream().allMatch(ClusterState.Node::works)) {
             MoveJobNotice.sentence(call.client()).ifPresent(report::note);
             StrayReplica.notice(call.client()).ifPresent(report::note);
         }

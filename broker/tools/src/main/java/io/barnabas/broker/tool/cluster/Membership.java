@@ -13,7 +13,6 @@ import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.client.Errors;
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -131,11 +130,7 @@ record Membership(Client client) {
     }
 
     /** Repeats a change until its outcome is known. */
-    static void change(Runnable attempt) throws InterruptedException {
-        change(new SystemClientClock(() -> false), attempt);
-    }
-
-    private static void change(ClientClock clock, Runnable attempt, ErrorCode... harmless) throws InterruptedException {
+    static void change(ClientClock clock, Runnable attempt, ErrorCode... harmless) throws InterruptedException {
         try {
             patiently(clock, () -> {
                 attempt.run();

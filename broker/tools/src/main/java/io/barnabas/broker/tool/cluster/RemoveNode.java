@@ -264,7 +264,7 @@ final class RemoveNode {
                         + (waits ? ". Waiting ..." : ", and repeat this command" + server + " to unregister it."),
                 Map.of("node", id));
         while (waits && membership.runs(id)) {
-            Thread.sleep(PAUSE_MS);
+            call.clock().sleep(PAUSE_MS);
         }
         return waits;
     }
@@ -280,7 +280,7 @@ final class RemoveNode {
             }
         }
         if (membership.read().brokers().containsKey(id)) {
-            Membership.change(this::uncordon);
+            Membership.change(call.clock(), this::uncordon);
         }
         membership.unregister(id);
     }
@@ -291,7 +291,9 @@ final class RemoveNode {
             configs.alterAtController(
                     ConfigAdmin.Type.BROKER, Integer.toString(id), Collections.singletonMap(RemovalRules.CORDON, null));
         } catch (ApiException e) {
-            if (e.error() != ErrorCode.INVALID_REQUEST && e.error() != ErrorCode.INVALID_CONFIG) {
+            if (e.error() != ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+                    && e.error() != ErrorCode.INVALID_REQUEST
+                    && e.error() != ErrorCode.INVALID_CONFIG) {
                 throw e;
             }
             report.note("If a new node gets the id " + id + ", run \"barnabas config unset broker " + id + " "

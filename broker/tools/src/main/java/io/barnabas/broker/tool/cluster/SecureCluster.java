@@ -95,13 +95,13 @@ record SecureCluster(LocalCluster cluster) {
     void admit(int id, Client client) throws IOException, InterruptedException {
         changeSuperUsers(users -> users.add(principal(id)));
         writeServers();
-        Membership.change(() -> new AclAdmin(client).create(List.of(rights(id))));
+        Membership.change(client.clock(), () -> new AclAdmin(client).create(List.of(rights(id))));
     }
 
     void dismiss(int id, Client client) throws IOException, InterruptedException {
         changeSuperUsers(users -> users.remove(principal(id)));
         writeServers();
-        Membership.change(() -> new AclAdmin(client).delete(List.of(rights(id))));
+        Membership.change(client.clock(), () -> new AclAdmin(client).delete(List.of(rights(id))));
     }
 
     /** The nodes that the administrator's files named at first may all be removed. */

@@ -2,6 +2,7 @@ package io.barnabas.broker.tool.cluster;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,13 +16,10 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
-import io.barnabas.protocol.message.UpdateFeaturesRequest;
-import io.barnabas.protocol.message.UpdateFeaturesResponse;
 
 /** {@code barnabas cluster upgrade}: raises all feature levels to those of this version, in one step. */
 final class Upgrade {
     private static final String METADATA = "metadata.version";
-    private static final byte UPGRADE = 1;
 
     /** A feature whose level is too low. */
     record Raise(String feature, int from, int to) {
@@ -74,7 +72,7 @@ final class Upgrade {
             report.askForYes();
             return 0;
         }
-        Membership.change(() -> refusal(client, raises, false).ifPresent(reason -> {
+        Membership.change(call.clock(), () -> refusal(client, raises, false).ifPresent(reason -> {
             throw new Refusal(reason);
         }));
         report.tell("upgraded", "The cluster has the newest feature levels of this version now.", Map.of());
@@ -152,13 +150,9 @@ final class Upgrade {
     }
 
     private static Optional<String> refusal(Client client, List<Raise> raises, boolean onlyChecks) {
-        var request = new UpdateFeaturesRequest().validateOnly(onlyChecks);
-        raises.forEach(raise -> request.featureUpdates()
-                .add(new UpdateFeaturesRequest.FeatureUpdateKey()
-                        .feature(raise.feature())
-                        .maxVersionLevel((short) raise.to())
-                        .upgradeType(UPGRADE)));
-        UpdateFeaturesResponse response = client.ask(request);
+        var levels = new LinkedHashMap<String, Short>();
+        raises.forEach(raise -> levels.put(raise.feature(), (short) raise.to()));
+        var response = client.cluster().raiseFeatures(levels, onlyChecks);
         if (response.errorCode() == ErrorCode.INVALID_UPDATE_VERSION.code()) {
             return Optional.of("The controller refuses: " + response.errorMessage());
         }

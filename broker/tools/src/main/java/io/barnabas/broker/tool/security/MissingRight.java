@@ -34,7 +34,7 @@ public final class MissingRight {
         define(onAll("READ"), "group reset", "kafka-consumer-groups --reset-offsets");
         define(new Needs("READ", "DELETE", DESCRIBE), "kafka-consumer-groups --delete-offsets");
         define(new Needs(DESCRIBE, DESCRIBE, "ALTER"), "cluster balance");
-        define(new Needs(DESCRIBE, DESCRIBE, "ALTER and ALTER_CONFIGS"), "cluster remove");
+        define(new Needs(DESCRIBE, DESCRIBE, "ALTER and DESCRIBE_CONFIGS"), "cluster remove");
         define(new Needs("DESCRIBE and DESCRIBE_CONFIGS", DESCRIBE, "ALTER"), "topic replicate");
         define(onAll("DESCRIBE_CONFIGS"), "config show");
         define(new Needs("DESCRIBE and ALTER_CONFIGS", "ALTER_CONFIGS", "ALTER_CONFIGS"), "config set");
