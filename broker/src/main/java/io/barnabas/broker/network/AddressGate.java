@@ -5,7 +5,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.quota.ConnectionQuotas;
 import io.barnabas.broker.quota.ConnectionQuotas.Verdict;
-import io.barnabas.broker.quota.Quotas;
 import io.barnabas.broker.request.Connection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -37,14 +36,14 @@ final class AddressGate extends ChannelDuplexHandler {
     private final Channel channel;
     private final Verdict verdict;
     private final ConnectionQuotas quotas;
-    private final ClosingLog closings;
+    private final ClosingReports closings;
     private final Runnable close = this::close;
     private ChannelHandlerContext context;
     private State state;
     private Future<?> timer;
 
     private AddressGate(
-            Channel channel, Verdict verdict, boolean mayBeNode, ConnectionQuotas quotas, ClosingLog closings) {
+            Channel channel, Verdict verdict, boolean mayBeNode, ConnectionQuotas quotas, ClosingReports closings) {
         this.channel = channel;
         this.verdict = verdict;
         this.quotas = quotas;
@@ -59,19 +58,22 @@ final class AddressGate extends ChannelDuplexHandler {
 
     /** Counts the connection. If it is over a limit, appends the handler to its pipeline, in front of all that read. */
     @SuppressWarnings("FutureReturnValueIgnored") // The listener is all that waits.
-    static void addTo(Channel channel, Connection connection, Quotas quotas, ConnectionLimits limits) {
-        var counts = quotas.connections(limits.ofController() == limits);
+    static void addTo(
+            Channel channel,
+            Connection connection,
+            ConnectionQuotas counts,
+            ListenerRole role,
+            ClosingReports closings) {
         if (counts == null) {
             return;
         }
         var listener = connection.listenerName();
-        var role = limits.roleOf(listener);
         var verdict = counts.opened(listener, role != ListenerRole.INTER_BROKER, connection.clientAddress());
         if (verdict.refusal() == null) {
             channel.closeFuture().addListener(closed -> counts.closed(listener, connection.clientAddress()));
         }
         if (verdict.refusal() != null || verdict.delayMs() > 0) {
-            var gate = new AddressGate(channel, verdict, role != ListenerRole.CLIENTS, counts, limits.closings());
+            var gate = new AddressGate(channel, verdict, role != ListenerRole.CLIENTS, counts, closings);
             channel.attr(GATE).set(gate);
             channel.pipeline().addLast(gate);
         }

@@ -30,7 +30,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     private final Connection connection;
     private final ListenerRole role;
     private final boolean awaitsLogin;
-    private final ClosingLog closings;
+    private final ClosingReports closings;
     private final Runnable whenNode;
     private ChannelHandlerContext context;
     private boolean counted;
@@ -54,7 +54,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
             Connection connection,
             ListenerRole role,
             boolean awaitsLogin,
-            ClosingLog closings,
+            ClosingReports closings,
             Runnable whenNode) {
         this.count = count;
         this.connection = connection;

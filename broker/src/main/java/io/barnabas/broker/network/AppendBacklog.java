@@ -21,9 +21,9 @@ final class AppendBacklog {
      * do not make all threads write to one counter.
      */
     void changed(long beforeBytes, long nowBytes) {
-        long steps = nowBytes / FrameDecoder.UNCOUNTED_BYTES - beforeBytes / FrameDecoder.UNCOUNTED_BYTES;
+        long steps = nowBytes / MemoryPool.UNCOUNTED_BYTES - beforeBytes / MemoryPool.UNCOUNTED_BYTES;
         if (steps != 0) {
-            bytes.addAndGet(steps * FrameDecoder.UNCOUNTED_BYTES);
+            bytes.addAndGet(steps * MemoryPool.UNCOUNTED_BYTES);
         }
     }
 

@@ -50,7 +50,8 @@ record ConnectionPipeline(
         frames.ownedBy(connection);
 
         var pipeline = channel.pipeline();
-        AddressGate.addTo(channel, connection, guards.quotas(), limits);
+        var counts = guards.quotas().connections(limits.ofController() == limits);
+        AddressGate.addTo(channel, connection, counts, limits.roleOf(connection.listenerName()), limits.closings());
         pipeline.addLast(admission, new IdleCloser(settings.maxIdleMs(), limits.nanoTime()));
         if (!TlsStage.addTo(channel, connection, guards.tls(), limits, loginThread)) {
             // Under TLS, this would read ciphertext into the frames.

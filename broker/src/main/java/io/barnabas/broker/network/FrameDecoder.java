@@ -1,6 +1,5 @@
 package io.barnabas.broker.network;
 
-import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,8 +29,6 @@ import io.netty.channel.ChannelPromise;
  */
 public final class FrameDecoder extends ChannelDuplexHandler {
     static final String MORE_MEMORY = "Raise -Xmx in KAFKA_HEAP_OPTS, or -XX:MaxDirectMemorySize where that is set,";
-    /** A frame up to this size never waits for memory. */
-    static final int UNCOUNTED_BYTES = 4 << 10;
 
     static final long PROGRESS_CHECK_MS = 10_000;
     /** While others wait, a frame must advance fast enough to arrive within this many checks. */
@@ -78,9 +75,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     private IntFunction<String> ofStranger;
 
     /** Receives the reason when a connection is closed because of an invalid frame. */
-    public interface Closings {
-        /** @param why a sentence without a full stop, in which "it" is the other side */
-        void closing(SocketAddress from, String why);
+    public interface Closings extends ClosingReports {
 
         /** The reason for a size that is negative or above the limit. */
         String explainSize(int sizeBytes, int maxBytes);
@@ -200,7 +195,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         for (var buffer : waiting) {
             bytes += buffer.capacity();
         }
-        return bytes > UNCOUNTED_BYTES ? bytes : 0;
+        return bytes > MemoryPool.UNCOUNTED_BYTES ? bytes : 0;
     }
 
     private void countUnread(long bytes) {
@@ -259,7 +254,8 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         }
         if (ofStranger != null) {
             whole = Reservation.NONE;
-            allocate((int) Math.min(frameBytes, gathered == null ? UNCOUNTED_BYTES : 2L * gathered.capacity()));
+            allocate((int)
+                    Math.min(frameBytes, gathered == null ? MemoryPool.UNCOUNTED_BYTES : 2L * gathered.capacity()));
             return true;
         }
         if (gathered == null && whole == null && !isSizeTrusted()) {
@@ -272,7 +268,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         }
         if (whole == null) {
             var principal = client == null ? "" : client.principal().text();
-            whole = frameBytes <= UNCOUNTED_BYTES
+            whole = frameBytes <= MemoryPool.UNCOUNTED_BYTES
                     ? Reservation.NONE
                     : memory.whole(principal, frameBytes, this::granted);
         }
@@ -305,7 +301,10 @@ public final class FrameDecoder extends ChannelDuplexHandler {
 
     private void watchProgress() {
         checkedBytes = -1;
-        if (progressCheck == null && ofStranger == null && frameBytes > UNCOUNTED_BYTES && !context.isRemoved()) {
+        if (progressCheck == null
+                && ofStranger == null
+                && frameBytes > MemoryPool.UNCOUNTED_BYTES
+                && !context.isRemoved()) {
             checkProgressLater();
         }
     }

@@ -69,7 +69,7 @@ public final class FrameReads implements RecvByteBufAllocator {
             }
             // A connection that must wait for memory keeps this buffer, and there may be thousands of them.
             return readsLittle.getAsBoolean()
-                    ? allocator.ioBuffer(FrameDecoder.UNCOUNTED_BYTES)
+                    ? allocator.ioBuffer(MemoryPool.UNCOUNTED_BYTES)
                     : others.allocate(allocator);
         }
 

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 import io.barnabas.broker.pool.AddressGroups;
+import io.barnabas.broker.pool.FairQueue;
 import io.barnabas.broker.request.Connection;
 import io.netty.channel.Channel;
 
@@ -19,7 +20,7 @@ final class LoginQueue {
     private final Executor threads;
     private final Set<Turn> ofKnown = new LinkedHashSet<>();
     /** By listener and network. Whose turn is next comes first, and nothing in here is empty. */
-    private final Map<String, Map<String, Set<Turn>>> ofStrangers = new LinkedHashMap<>();
+    private final Map<String, FairQueue<Turn>> ofStrangers = new LinkedHashMap<>();
 
     private boolean running;
 
@@ -45,12 +46,13 @@ final class LoginQueue {
         if (!channel.isOpen()) {
             return false;
         }
-        var line = turn.isOfStranger
-                ? ofStrangers
-                        .computeIfAbsent(turn.source.listener, listener -> new LinkedHashMap<>())
-                        .computeIfAbsent(turn.source.network, network -> new LinkedHashSet<>(2))
-                : ofKnown;
-        line.add(turn);
+        if (turn.isOfStranger) {
+            ofStrangers
+                    .computeIfAbsent(turn.source.listener, listener -> new FairQueue<>())
+                    .add(turn.source.network, turn);
+        } else {
+            ofKnown.add(turn);
+        }
         turn.source.waiting.add(turn);
         boolean wasRunning = running;
         running = true;
@@ -68,11 +70,7 @@ final class LoginQueue {
             return;
         }
         var networks = ofStrangers.get(turn.source.listener);
-        var line = networks.get(turn.source.network);
-        line.remove(turn);
-        if (line.isEmpty()) {
-            networks.remove(turn.source.network);
-        }
+        networks.remove(turn.source.network, turn);
         if (networks.isEmpty()) {
             ofStrangers.remove(turn.source.listener);
         }
@@ -96,8 +94,9 @@ final class LoginQueue {
         if (!goesOn()) {
             return null;
         }
-        var line = ofKnown.isEmpty() ? rotate(rotate(ofStrangers)) : ofKnown;
-        var turn = line.iterator().next();
+        var turn = ofKnown.isEmpty()
+                ? rotate(ofStrangers).poll()
+                : ofKnown.iterator().next();
         remove(turn);
         turn.source.waiting.remove(turn);
         return turn.step;

@@ -8,6 +8,9 @@ import io.barnabas.broker.pool.FairQueue;
 
 /** A number of bytes that connections reserve. Of those that must wait, the principals take turns. Any thread. */
 final class MemoryPool {
+    /** A frame up to this size never waits for memory. */
+    static final int UNCOUNTED_BYTES = 4 << 10;
+
     private final long capacityBytes;
     private final FairQueue<Waiter> waiters = new FairQueue<>();
     private final List<Runnable> borrowers = new CopyOnWriteArrayList<>();
@@ -44,7 +47,11 @@ final class MemoryPool {
         return scarce;
     }
 
-    /** @param giveBack called when there are fewer free bytes, by the thread that reserved them */
+    /**
+     * Lets others use the free bytes.
+     *
+     * @param giveBack called when there are fewer free bytes, by the thread that reserved them
+     */
     void lendFreeBytes(Runnable giveBack) {
         borrowers.add(giveBack);
     }

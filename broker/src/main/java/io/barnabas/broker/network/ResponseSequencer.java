@@ -154,7 +154,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     }
 
     private boolean blocksMemory() {
-        return waiting != null && waiting.requestBytes() > FrameDecoder.UNCOUNTED_BYTES && source.isShortOfMemory();
+        return waiting != null && waiting.requestBytes() > MemoryPool.UNCOUNTED_BYTES && source.isShortOfMemory();
     }
 
     private void endWaiting() {

@@ -30,7 +30,7 @@ final class Stranger extends ChannelInboundHandlerAdapter {
     private final SecuredListener listener;
     private final InetAddress address;
     private final Admission admission;
-    private final ClosingLog closings;
+    private final ClosingReports closings;
     private ChannelHandlerContext context;
     private Future<?> deadline;
     private long receivedBytes;
@@ -40,7 +40,7 @@ final class Stranger extends ChannelInboundHandlerAdapter {
             SecuredListener listener,
             InetAddress address,
             Admission admission,
-            ClosingLog closings) {
+            ClosingReports closings) {
         this.strangers = strangers;
         this.listener = listener;
         this.address = address;

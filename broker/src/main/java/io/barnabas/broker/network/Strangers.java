@@ -23,7 +23,7 @@ import io.barnabas.broker.pool.AddressGroups;
  */
 final class Strangers {
     /** Enough for a whole login with a password. */
-    static final int FREE_BYTES = FrameDecoder.UNCOUNTED_BYTES;
+    static final int FREE_BYTES = MemoryPool.UNCOUNTED_BYTES;
 
     private static final int WITHOUT_DESCRIPTOR = 16;
 

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
+import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,7 @@ final class SlowWrites {
     /** For so long after a stall, the I/O threads leave all writes to the directory's own threads. */
     private static final long WARY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long WARNING_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long WARNING_GAP_MS = 60_000;
 
     private final String directory;
     private final Clock clock;
@@ -32,14 +33,13 @@ final class SlowWrites {
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile boolean isWary;
     private volatile long stalledNanos;
-    /** Timer only. */
-    private long nextWarningNanos;
+    private final LogRateLimit warnings;
 
     SlowWrites(String directory, Clock clock, Timer timer, Telemetry telemetry) {
         this.directory = directory;
         this.clock = clock;
         this.timer = timer;
-        nextWarningNanos = clock.nanoTime();
+        warnings = LogRateLimit.every(WARNING_GAP_MS, clock::nanoTime);
         telemetry.gauge(
                 "barnabas_log_directory_longest_write_seconds",
                 "For how long the oldest unfinished write to the log directory has been waiting",
@@ -105,8 +105,7 @@ final class SlowWrites {
         long nowNanos = clock.nanoTime();
         var slow = oldest().filter(write -> write.ageNanos() >= SLOW_NANOS);
         isWary = isWary && nowNanos - stalledNanos < WARY_NANOS;
-        if (slow.isPresent() && nowNanos - nextWarningNanos >= 0) {
-            nextWarningNanos = nowNanos + WARNING_GAP_NANOS;
+        if (slow.isPresent() && warnings.tryTake()) {
             slow.get().isLogged = true;
             LOG.warn(
                     "The log directory {} is slow: a write to {} has been waiting for {} ms. Check its disk",

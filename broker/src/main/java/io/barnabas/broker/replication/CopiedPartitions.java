@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 
@@ -26,7 +27,7 @@ final class CopiedPartitions {
     /** Partitions for which the leader must hear from this broker often, see {@link #isSettled}. */
     private final Set<TopicIdPartition> unsettled = new HashSet<>();
     /** What the leader is asked for, by the last request or an earlier one of the session. */
-    private final Map<Place, Copy> asked = new HashMap<>();
+    private final Map<PartitionId, Copy> asked = new HashMap<>();
 
     /** @param awaitReady gets a partition that was just paused because it is not ready, see {@link #isReady} */
     CopiedPartitions(ReplicaFetchSettings settings, ReplicationThrottle throttle, Consumer<Copy> awaitReady) {
@@ -68,7 +69,7 @@ final class CopiedPartitions {
     }
 
     /** The copy for which the leader was asked; null if there is none. */
-    Copy askedAt(Place place) {
+    Copy askedAt(PartitionId place) {
         return asked.get(place);
     }
 
@@ -110,10 +111,10 @@ final class CopiedPartitions {
                 unsettled.remove(id);
             }
             if (mayCopy && !isThrottled) {
-                asked.put(Place.of(id), copy);
+                asked.put(PartitionId.of(id), copy);
                 states.put(id, Optional.of(state(copy)));
             } else {
-                asked.remove(Place.of(id));
+                asked.remove(PartitionId.of(id));
                 states.put(id, Optional.empty());
             }
             if (isThrottled) {

@@ -13,6 +13,7 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterPartitionRequest;
@@ -138,11 +139,11 @@ final class IsrChanges {
             timer.schedule(RETRY_MS, this::finished);
             return;
         }
-        var asked = new HashMap<Place, Change>();
-        changes.forEach((id, change) -> asked.put(Place.of(id), change));
+        var asked = new HashMap<PartitionId, Change>();
+        changes.forEach((id, change) -> asked.put(PartitionId.of(id), change));
         for (var topic : response.topics()) {
             for (var answer : topic.partitions()) {
-                var change = asked.get(new Place(topic.topicId(), answer.partitionIndex()));
+                var change = asked.get(new PartitionId(topic.topicId(), answer.partitionIndex()));
                 if (change != null) {
                     answered(change, answer);
                 }

@@ -9,10 +9,12 @@ import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.ReplicaState;
 import io.barnabas.protocol.message.FetchResponse;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -279,7 +281,7 @@ final class ReplicaFetcher {
             for (var topic : response.responses()) {
                 for (var data : topic.partitions()) {
                     // What was asked for: another copy may have taken its place meanwhile, in a new leader epoch.
-                    var copy = partitions.askedAt(new Place(topic.topicId(), data.partitionIndex()));
+                    var copy = partitions.askedAt(new PartitionId(topic.topicId(), data.partitionIndex()));
                     if (copy != null && round.add(copy, data)) {
                         Runnable take = () -> writer.take(copy, data, () -> taken(copy, round));
                         parts.add(() -> copy.partition.worker().execute(take));
@@ -366,7 +368,7 @@ final class ReplicaFetcher {
     }
 
     private int pauseMs(int earlierErrors) {
-        return Math.min(settings.backoffMs(), FIRST_PAUSE_MS << Math.min(earlierErrors, 10));
+        return (int) new ExponentialBackoff(FIRST_PAUSE_MS, settings.backoffMs()).pauseMs(earlierErrors);
     }
 
     private void retry() {

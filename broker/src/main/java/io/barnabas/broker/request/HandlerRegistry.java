@@ -38,11 +38,6 @@ public final class HandlerRegistry {
         }
     }
 
-    /** Every handler, by ascending API key. */
-    public List<Handler<?>> all() {
-        return List.copyOf(handlers);
-    }
-
     /** The handler of an API, or null if this broker does not support it. */
     @SuppressWarnings("unchecked")
     public <Q extends ApiMessage> Handler<Q> find(short apiKey) {

@@ -22,7 +22,11 @@ final class ChangeNote {
         return note.line();
     }
 
-    /** @param change continues a sentence that begins with the requester; must not contain a secret */
+    /**
+     * Adds one change to the line.
+     *
+     * @param change continues a sentence that begins with the requester; must not contain a secret
+     */
     void add(String change) {
         if (++count <= MAX_NAMED) {
             named.add(change);

@@ -50,7 +50,11 @@ final class ClientQuotasDecider {
         entities = quotas.all().size();
     }
 
-    /** @param knownHosts the names of the request's {@code ip} entities that are addresses or could be resolved */
+    /**
+     * Decides the request.
+     *
+     * @param knownHosts the names of the request's {@code ip} entities that are addresses or could be resolved
+     */
     static Decision<AlterClientQuotasResponse> alter(
             MetadataImage image,
             AlterClientQuotasRequest request,

@@ -31,8 +31,6 @@ import static io.barnabas.metadata.controller.MirrorChange.require;
 final class MirrorCopies {
     /** How far our leader epochs begin above those of the source, which goes on electing during the copy. */
     static final int EPOCH_GAP = 1_000_000;
-    /** A topic moves in one decision, which needs a record for each partition and some more. */
-    static final int MAX_PARTITIONS = 9_000;
 
     /** Half of the epochs stay, so that the cluster can go on for ever. */
     private static final int MAX_SOURCE_EPOCH = Integer.MAX_VALUE / 2 - EPOCH_GAP;
@@ -142,11 +140,11 @@ final class MirrorCopies {
                     ErrorCode.INVALID_TOPIC_EXCEPTION,
                     "Topic " + topic.name() + " belongs to the cluster itself, and is never mirrored.");
         }
-        if (topic.partitionCount() < 1 || topic.partitionCount() > MAX_PARTITIONS) {
+        if (topic.partitionCount() < 1 || topic.partitionCount() > MirrorPartitions.MAX_PARTITIONS) {
             throw new ApiException(
                     ErrorCode.INVALID_PARTITIONS,
                     "Topic " + topic.name() + " has " + topic.partitionCount()
-                            + " partitions, but a mirrored topic has 1 to " + MAX_PARTITIONS + ".");
+                            + " partitions, but a mirrored topic has 1 to " + MirrorPartitions.MAX_PARTITIONS + ".");
         }
         if (topic.sourceEpoch() < -1 || topic.sourceEpoch() > MAX_SOURCE_EPOCH) {
             throw invalid("Topic " + topic.name() + " has the leader epoch " + topic.sourceEpoch()

@@ -12,6 +12,9 @@ import static io.barnabas.metadata.controller.MirrorChange.invalid;
 
 /** Checks what an AlterMirror request says about the partitions of a topic. */
 final class MirrorPartitions {
+    /** A topic moves in one decision, which needs a record for each partition and some more. */
+    static final int MAX_PARTITIONS = 9_000;
+
     private MirrorPartitions() {}
 
     /** The offset of each partition; -1 for those that the request leaves out. */

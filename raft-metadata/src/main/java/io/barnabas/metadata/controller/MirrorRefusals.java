@@ -18,11 +18,11 @@ final class MirrorRefusals {
         }
         if (topic.isWritable()) {
             // Otherwise it could not be closed for the way back.
-            return count <= MirrorCopies.MAX_PARTITIONS
+            return count <= MirrorPartitions.MAX_PARTITIONS
                     ? null
                     : new Refusal(
                             ErrorCode.POLICY_VIOLATION,
-                            "Topic " + name + " can have at most " + MirrorCopies.MAX_PARTITIONS
+                            "Topic " + name + " can have at most " + MirrorPartitions.MAX_PARTITIONS
                                     + " partitions until `barnabas mirror finish`.");
         }
         return new Refusal(

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 import io.barnabas.metadata.image.MetadataImage;
-import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 
 /**
@@ -20,9 +20,7 @@ final class PreferredElections {
     private final EffectiveConfigs configs;
     private final Sessions sessions;
     /** The partitions that are still to be looked at. */
-    private Iterator<Place> left = Collections.emptyIterator();
-
-    private record Place(Uuid topicId, int partition) {}
+    private Iterator<PartitionId> left = Collections.emptyIterator();
 
     PreferredElections(EffectiveConfigs configs, Sessions sessions) {
         this.configs = configs;
@@ -32,8 +30,8 @@ final class PreferredElections {
     /** Begins to look at all partitions of this image. */
     void begin(MetadataImage image) {
         left = image.topics().all().stream()
-                .flatMap(topic ->
-                        topic.partitions().stream().map(partition -> new Place(topic.id(), partition.partition())))
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(partition -> new PartitionId(topic.id(), partition.partition())))
                 .iterator();
     }
 
@@ -44,7 +42,7 @@ final class PreferredElections {
 
     /** Chooses the next portion. Returns its decider, which can be asked again after the leaders have handed over. */
     Function<MetadataImage, Decision<Void>> next(MetadataImage image) {
-        var portion = new ArrayList<Place>();
+        var portion = new ArrayList<PartitionId>();
         while (left.hasNext() && portion.size() < MOST_AT_A_TIME) {
             var place = left.next();
             if (elect(image, place) != null) {
@@ -62,7 +60,7 @@ final class PreferredElections {
     }
 
     /** @return null if nothing changes */
-    private PartitionChangeRecord elect(MetadataImage image, Place place) {
+    private PartitionChangeRecord elect(MetadataImage image, PartitionId place) {
         var topic = image.topics().byId(place.topicId());
         var partition = topic == null ? null : topic.partition(place.partition());
         if (partition == null

@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.TopicImage;
+import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.metadata.PartitionRecord;
@@ -22,9 +23,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  */
 final class ReplicaIndex implements PartitionMoves.Replicas {
     /** Null until the index is needed. A list may also name partitions that the broker no longer has, and some twice. */
-    private Map<Integer, List<Place>> byBroker;
-
-    private record Place(Uuid topicId, int partition) {}
+    private Map<Integer, List<PartitionId>> byBroker;
 
     /** Forgets everything. The next {@link #forEach} reads the metadata again. */
     void reset() {
@@ -46,7 +45,7 @@ final class ReplicaIndex implements PartitionMoves.Replicas {
     }
 
     private void add(Uuid topicId, int partition, List<Integer> replicas) {
-        var place = new Place(topicId, partition);
+        var place = new PartitionId(topicId, partition);
         for (int replica : replicas) {
             byBroker.computeIfAbsent(replica, first -> new ArrayList<>()).add(place);
         }
@@ -65,7 +64,7 @@ final class ReplicaIndex implements PartitionMoves.Replicas {
                 topic.partitions().forEach(each -> add(topic.id(), each.partition(), each.replicas()));
             }
         }
-        var present = new ArrayList<Place>();
+        var present = new ArrayList<PartitionId>();
         for (var place : new LinkedHashSet<>(byBroker.getOrDefault(broker, List.of()))) {
             var topic = image.topics().byId(place.topicId());
             var partition = topic == null ? null : topic.partition(place.partition());

@@ -34,7 +34,11 @@ final class ScramDecider {
         this.image = image;
     }
 
-    /** @param keys derives the keys that are stored from a salted password */
+    /**
+     * Decides the request.
+     *
+     * @param keys derives the keys that are stored from a salted password
+     */
     static Decision<AlterUserScramCredentialsResponse> alter(
             MetadataImage image,
             AlterUserScramCredentialsRequest request,

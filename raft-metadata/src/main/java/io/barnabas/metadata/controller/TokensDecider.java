@@ -110,7 +110,11 @@ final class TokensDecider {
                 List.of(renewed), response.expiryTimestampMs(renewed.expirationTimestamp()), note("renewed", token));
     }
 
-    /** @param isAdministrator whether the requester may also remove the tokens of others */
+    /**
+     * Shortens the life of a token, or removes it.
+     *
+     * @param isAdministrator whether the requester may also remove the tokens of others
+     */
     Decision<ExpireDelegationTokenResponse> expire(ExpireDelegationTokenRequest request, boolean isAdministrator) {
         var response = new ExpireDelegationTokenResponse();
         if (availability() != ErrorCode.NONE) {

@@ -41,10 +41,6 @@ public final class ClientQuotasImage {
         return quotas.getOrDefault(entity, Map.of());
     }
 
-    public boolean isEmpty() {
-        return quotas.isEmpty();
-    }
-
     ClientQuotasImage with(ClientQuotaRecord record) {
         var entity = QuotaEntity.of(record);
         if (record.remove() && !of(entity).containsKey(record.key())) {

@@ -220,7 +220,7 @@ class MirrorsDeciderTest {
     void clientsAddPartitionsOnlyWhereTheyMayWrite() {
         assertEquals(POLICY_VIOLATION, grow(3));
         bench.succeed("t", MOVE);
-        assertEquals(POLICY_VIOLATION, grow(MirrorCopies.MAX_PARTITIONS + 1));
+        assertEquals(POLICY_VIOLATION, grow(MirrorPartitions.MAX_PARTITIONS + 1));
         assertEquals(ErrorCode.NONE, grow(3));
         assertEquals(-1, bench.topic("t").movedAt(2));
         bench.succeed("t", CLOSE);
@@ -267,7 +267,7 @@ class MirrorsDeciderTest {
     @Test
     void theLargestTopicsPassThroughAllStatesAndAreForgottenInSteps() {
         for (var name : List.of("a", "b")) {
-            bench.succeed(request(ADD_TOPICS, ofSource(name, MirrorCopies.MAX_PARTITIONS)));
+            bench.succeed(request(ADD_TOPICS, ofSource(name, MirrorPartitions.MAX_PARTITIONS)));
             bench.succeed(name, RECOPY, MOVE, CLOSE);
             bench.succeed(notes(name, 6_000, ""));
         }
@@ -278,7 +278,7 @@ class MirrorsDeciderTest {
         }
         assertEquals(4, steps);
         assertFalse(bench.mirror().exists());
-        assertEquals(Collections.nCopies(MirrorCopies.MAX_PARTITIONS, FIRST_EPOCH + 4), bench.epochs("b"));
+        assertEquals(Collections.nCopies(MirrorPartitions.MAX_PARTITIONS, FIRST_EPOCH + 4), bench.epochs("b"));
         assertEquals(
                 Set.of("mirror-counters", "mirror-imported-ids"),
                 bench.image

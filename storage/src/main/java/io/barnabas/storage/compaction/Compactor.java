@@ -135,10 +135,6 @@ public final class Compactor {
         stopping = true;
     }
 
-    boolean isStopping() {
-        return stopping;
-    }
-
     /**
      * Compacts the log that needs it most.
      *

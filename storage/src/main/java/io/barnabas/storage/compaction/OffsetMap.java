@@ -51,10 +51,6 @@ final class OffsetMap {
         return (int) Math.min(memoryBytes / SLOT_BYTES, MAX_SLOTS);
     }
 
-    int size() {
-        return size;
-    }
-
     /** Number of keys as a share of the slots that the map may have, 0 to 1. */
     double utilization() {
         return (double) size / maxSlots;

@@ -313,13 +313,6 @@ public final class LeaderEpochs {
         return now.size() == 0 ? Long.MAX_VALUE : now.starts[0];
     }
 
-    /** First offset of an epoch; −1 if the epoch is not known. */
-    public long startOffset(int epoch) {
-        var now = entries;
-        int floor = now.floor(epoch);
-        return floor >= 0 && now.epochs[floor] == epoch ? now.starts[floor] : -1;
-    }
-
     public int size() {
         return entries.size();
     }

@@ -66,10 +66,4 @@ public final class TimeIndex extends SortedEntries {
         truncateToEntries(keep);
         lastTimestampMs = Long.MIN_VALUE;
     }
-
-    /** Removes all entries. Only the log's owner may call this. */
-    public void clear() throws IOException {
-        truncateToEntries(0);
-        lastTimestampMs = Long.MIN_VALUE;
-    }
 }

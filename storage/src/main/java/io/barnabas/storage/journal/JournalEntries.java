@@ -42,10 +42,6 @@ public final class JournalEntries {
         buffers.addAll(batches);
     }
 
-    public boolean isEmpty() {
-        return heads.isEmpty();
-    }
-
     List<Journaled> logs() {
         return logs;
     }

@@ -67,10 +67,6 @@ public final class ProducerLedger {
         this.settings = settings;
     }
 
-    public void settings(ProducerSettings newSettings) {
-        settings = newSettings;
-    }
-
     /** Names the log that uses this ledger. When a log moves, a new object takes the ledger over. */
     public void belongTo(Object log) {
         memory.belongTo(log);

@@ -105,14 +105,6 @@ public final class TransactionIndex {
         lastOffset = last;
     }
 
-    /** Removes all entries, before the index is rebuilt. */
-    public void clear() throws IOException {
-        if (entries > 0) {
-            truncateToEntries(0);
-        }
-        lastOffset = -1;
-    }
-
     private void truncateToEntries(int kept) throws IOException {
         entries = kept;
         var channel = file.acquire();

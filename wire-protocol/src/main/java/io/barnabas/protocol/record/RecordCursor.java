@@ -204,11 +204,6 @@ public final class RecordCursor implements AutoCloseable {
         return baseOffset + offsetDelta;
     }
 
-    /** The offset delta in the record. Sequential deltas are 0, 1, 2, … */
-    public int offsetDelta() {
-        return offsetDelta;
-    }
-
     /** Whether all records so far have the deltas 0, 1, 2, … */
     public boolean offsetsSequential() {
         return sequential;

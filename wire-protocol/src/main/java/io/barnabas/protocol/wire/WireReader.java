@@ -111,25 +111,6 @@ public final class WireReader {
         throw new MalformedMessageException("a variable-length integer has more than 5 bytes");
     }
 
-    /** Like {@link #unsignedVarint()}, but zigzag-encoded. */
-    public int varint() {
-        int raw = unsignedVarint();
-        return (raw >>> 1) ^ -(raw & 1);
-    }
-
-    /** Reads a zigzag-encoded number from at most ten bytes. */
-    public long varlong() {
-        long raw = 0;
-        for (int shift = 0; shift < 70; shift += 7) {
-            byte next = int8();
-            raw |= (long) (next & 0x7f) << shift;
-            if (next >= 0) {
-                return (raw >>> 1) ^ -(raw & 1);
-            }
-        }
-        throw new MalformedMessageException("a variable-length long has more than 10 bytes");
-    }
-
     public String string(boolean compact) {
         var value = nullableString(compact);
         if (value == null) {

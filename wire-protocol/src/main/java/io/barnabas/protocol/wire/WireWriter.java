@@ -119,19 +119,6 @@ public final class WireWriter {
         int8((byte) rest);
     }
 
-    public void varint(int value) {
-        unsignedVarint((value << 1) ^ (value >> 31));
-    }
-
-    public void varlong(long value) {
-        long rest = (value << 1) ^ (value >> 63);
-        while ((rest & ~0x7fL) != 0) {
-            int8((byte) (rest | 0x80));
-            rest >>>= 7;
-        }
-        int8((byte) rest);
-    }
-
     public void string(String value, boolean compact) {
         int length = Utf8.sizeBytes(value);
         if (length > Short.MAX_VALUE) {

@@ -23,6 +23,7 @@ import io.barnabas.protocol.message.AssignReplicasToDirsRequest.DirectoryData;
 import io.barnabas.protocol.message.AssignReplicasToDirsRequest.PartitionData;
 import io.barnabas.protocol.message.AssignReplicasToDirsRequest.TopicData;
 import io.barnabas.protocol.message.AssignReplicasToDirsResponse;
+import io.barnabas.protocol.pacing.ExponentialBackoff;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.store.LogStore;
 import org.slf4j.Logger;
@@ -40,9 +41,7 @@ import org.slf4j.event.Level;
  */
 public final class DirectoryAssignments {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryAssignments.class);
-    private static final long RETRY_MS = 100;
-    private static final long MAX_RETRY_MS = 10_000;
-    private static final int DOUBLINGS = 7;
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(100, 10_000);
     /** The most assignments in one request; the others follow once it is answered. */
     private static final int MAX_ASSIGNMENTS = 1_000;
 
@@ -204,8 +203,7 @@ public final class DirectoryAssignments {
             return;
         }
         if (retry == null) {
-            long delayMs = Math.min(MAX_RETRY_MS, RETRY_MS << Math.min(failures, DOUBLINGS));
-            retry = timer.schedule(delayMs, this::retryInBackground);
+            retry = timer.schedule(BACKOFF.pauseMs(failures), this::retryInBackground);
         }
         failures++;
     }

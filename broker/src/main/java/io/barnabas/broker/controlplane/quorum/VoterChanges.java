@@ -12,6 +12,7 @@ import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode;
+import io.barnabas.metadata.controller.Refusal;
 import io.barnabas.metadata.quorum.VoterChangeException;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -39,7 +40,6 @@ public final class VoterChanges {
     private final Timer timer;
 
     /** The error code and message of a refused request. */
-    private record Refusal(ErrorCode error, String message) {}
 
     /**
      * @param kraftVersion the level of {@code kraft.version} until a client raises it
@@ -296,12 +296,14 @@ public final class VoterChanges {
     private static AddRaftVoterResponse response(Refusal refusal) {
         return refusal == null
                 ? new AddRaftVoterResponse()
-                : new AddRaftVoterResponse().errorCode(refusal.error.code()).errorMessage(refusal.message);
+                : new AddRaftVoterResponse().errorCode(refusal.error().code()).errorMessage(refusal.message());
     }
 
     private static RemoveRaftVoterResponse removal(Refusal refusal) {
         return refusal == null
                 ? new RemoveRaftVoterResponse()
-                : new RemoveRaftVoterResponse().errorCode(refusal.error.code()).errorMessage(refusal.message);
+                : new RemoveRaftVoterResponse()
+                        .errorCode(refusal.error().code())
+                        .errorMessage(refusal.message());
     }
 }

@@ -1,13 +1,10 @@
 package io.barnabas.broker.handler.cluster;
 
-import java.util.concurrent.CompletionStage;
-
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -20,26 +17,9 @@ import io.barnabas.protocol.message.ApiKey;
  * cluster. It also creates and replaces topics without a right to them: whoever may alter the cluster can grant
  * themselves any.
  */
-public final class AlterMirrorHandler implements Handler<AlterMirrorRequest> {
-    private final ControllerCall<AlterMirrorRequest, AlterMirrorResponse> controller;
-
+public final class AlterMirrorHandler extends ControllerCallHandler<AlterMirrorRequest, AlterMirrorResponse> {
     public AlterMirrorHandler(ControllerCall<AlterMirrorRequest, AlterMirrorResponse> controller) {
-        this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_MIRROR;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
-    }
-
-    @Override
-    public CompletionStage<AlterMirrorResponse> handle(RequestContext context, AlterMirrorRequest request) {
-        return controller.ask(context, request);
+        super(ApiKey.ALTER_MIRROR, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
     }
 
     @Override

@@ -5,10 +5,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -20,22 +19,13 @@ import io.barnabas.protocol.message.DescribeMirrorResponse;
  * API 1009 · DescribeMirror · v0, which is our own. Returns the state of the mirror, and the progress of the partitions
  * that this broker leads. ApiVersions does not list the API, so that clients only see Kafka's APIs.
  */
-public final class DescribeMirrorHandler implements Handler<DescribeMirrorRequest> {
+public final class DescribeMirrorHandler extends AbstractHandler<DescribeMirrorRequest> {
     private final Function<Boolean, DescribeMirrorResponse> mirror;
 
     /** @param mirror describes the mirror, with its notes if it gets true */
     public DescribeMirrorHandler(Function<Boolean, DescribeMirrorResponse> mirror) {
+        super(ApiKey.DESCRIBE_MIRROR, Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.mirror = mirror;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_MIRROR;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -5,10 +5,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.quorum.VoterRoll;
@@ -21,23 +20,14 @@ import io.barnabas.protocol.message.NodeReportResponse;
  * API 1003 · NodeReport · v0 on a controller. Tells a broker what the automatic balance is doing, for the web page. Tells
  * {@code cluster status} the voters, also while no controller is active.
  */
-public final class BalanceReportHandler implements Handler<NodeReportRequest> {
+public final class BalanceReportHandler extends AbstractHandler<NodeReportRequest> {
     private final Supplier<NodeReportResponse> balance;
     private final Supplier<VoterRoll> voters;
 
     public BalanceReportHandler(Supplier<NodeReportResponse> balance, Supplier<VoterRoll> voters) {
+        super(ApiKey.NODE_REPORT, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.balance = balance;
         this.voters = voters;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.NODE_REPORT;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

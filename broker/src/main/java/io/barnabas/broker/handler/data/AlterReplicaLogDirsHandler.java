@@ -8,10 +8,9 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Moves;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -28,23 +27,14 @@ import io.barnabas.protocol.message.ApiKey;
  * does not exist is refused, but if it is created later, it is created in that directory. A cordoned directory
  * (KIP-1066) takes no replicas: INVALID_REPLICA_ASSIGNMENT.
  */
-public final class AlterReplicaLogDirsHandler implements Handler<AlterReplicaLogDirsRequest> {
+public final class AlterReplicaLogDirsHandler extends AbstractHandler<AlterReplicaLogDirsRequest> {
     private final Moves moves;
     private final Cluster cluster;
 
     public AlterReplicaLogDirsHandler(Moves moves, Cluster cluster) {
+        super(ApiKey.ALTER_REPLICA_LOG_DIRS, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.moves = moves;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_REPLICA_LOG_DIRS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -5,10 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -25,21 +24,16 @@ import io.barnabas.storage.compaction.RemovalLimit;
  * API 1006 · CompactionProgress · v0, which is our own. A follower tells its leader how far it has compacted its logs,
  * and learns which tombstones and markers it may remove. ApiVersions lists the API only for other nodes.
  */
-public final class CompactionProgressHandler implements Handler<CompactionProgressRequest> {
+public final class CompactionProgressHandler extends AbstractHandler<CompactionProgressRequest> {
     private final Partitions partitions;
 
     public CompactionProgressHandler(Partitions partitions) {
+        super(
+                ApiKey.COMPACTION_PROGRESS,
+                Access.cluster(Operation.CLUSTER_ACTION),
+                Cost.PER_ENTRY,
+                Ordering.ONE_AT_A_TIME);
         this.partitions = partitions;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.COMPACTION_PROGRESS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -10,10 +10,9 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -32,7 +31,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  * twice, only the last offset counts. The leader responds when all live replicas have deleted the records. If that
  * takes too long, it responds with REQUEST_TIMED_OUT, and the replicas delete the records later.
  */
-public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest> {
+public final class DeleteRecordsHandler extends AbstractHandler<DeleteRecordsRequest> {
     private static final long NO_WATERMARK = -1;
 
     private final Partitions partitions;
@@ -40,19 +39,10 @@ public final class DeleteRecordsHandler implements Handler<DeleteRecordsRequest>
     private final Timer timer;
 
     public DeleteRecordsHandler(Partitions partitions, Cluster cluster, Timer timer) {
+        super(ApiKey.DELETE_RECORDS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.partitions = partitions;
         this.cluster = cluster;
         this.timer = timer;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DELETE_RECORDS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

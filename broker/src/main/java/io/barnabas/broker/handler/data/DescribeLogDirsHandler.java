@@ -13,10 +13,9 @@ import java.util.concurrent.Executor;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * moving between log directories, the copy is listed as a future replica, and its lag says how far it is behind. A
  * directory that takes no new replicas is cordoned (v5, KIP-1066), if the metadata.version has cordons.
  */
-public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequest> {
+public final class DescribeLogDirsHandler extends AbstractHandler<DescribeLogDirsRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
 
     private static final long UNKNOWN_LAG = -1;
@@ -50,19 +49,10 @@ public final class DescribeLogDirsHandler implements Handler<DescribeLogDirsRequ
 
     /** @param readers runs the queries of the file systems, because they may take long */
     public DescribeLogDirsHandler(LogStore logs, Cluster cluster, Executor readers) {
+        super(ApiKey.DESCRIBE_LOG_DIRS, Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.logs = logs;
         this.cluster = cluster;
         this.readers = readers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_LOG_DIRS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -8,10 +8,9 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -30,23 +29,14 @@ import io.barnabas.storage.producer.ActiveProducer;
  * API 61 · DescribeProducers · v0. Lists the known producers of partitions, and the first offset of their open
  * transactions (KIP-664). Any replica can respond.
  */
-public final class DescribeProducersHandler implements Handler<DescribeProducersRequest> {
+public final class DescribeProducersHandler extends AbstractHandler<DescribeProducersRequest> {
     private final Partitions partitions;
     private final Cluster cluster;
 
     public DescribeProducersHandler(Partitions partitions, Cluster cluster) {
+        super(ApiKey.DESCRIBE_PRODUCERS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.partitions = partitions;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.DESCRIBE_PRODUCERS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -14,10 +14,9 @@ import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.replication.IntendedLeader;
 import io.barnabas.broker.replication.ReplicationThrottle;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * Records are sent as stored, in batches. The first batch may begin before the requested offset, and the size limit may
  * cut off the last one.
  */
-public final class FetchHandler implements Handler<FetchRequest> {
+public final class FetchHandler extends AbstractHandler<FetchRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(FetchHandler.class);
 
     private final AtomicBoolean hasRefused = new AtomicBoolean();
@@ -78,6 +77,7 @@ public final class FetchHandler implements Handler<FetchRequest> {
             Clock clock,
             ColdReads coldReads,
             int maxBytes) {
+        super(ApiKey.FETCH, Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
         this.partitions = partitions;
         this.reader = new FetchReader(partitions, cluster, nearest, throttle);
         this.sessions = sessions;
@@ -86,16 +86,6 @@ public final class FetchHandler implements Handler<FetchRequest> {
         this.clock = clock;
         this.coldReads = coldReads;
         this.maxBytes = maxBytes;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.FETCH;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

@@ -12,10 +12,9 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.WriteMode;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -45,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <p>For a moment after its election, a leader may not know the high watermark. It then responds with
  * OFFSET_NOT_AVAILABLE, or below v5 with LEADER_NOT_AVAILABLE (KIP-207).
  */
-public final class ListOffsetsHandler implements Handler<ListOffsetsRequest> {
+public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ListOffsetsHandler.class);
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
@@ -65,19 +64,10 @@ public final class ListOffsetsHandler implements Handler<ListOffsetsRequest> {
 
     /** @param readers runs lookups by timestamp, because they read from the disk */
     public ListOffsetsHandler(Partitions partitions, Cluster cluster, Executor readers) {
+        super(ApiKey.LIST_OFFSETS, Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.partitions = partitions;
         this.cluster = cluster;
         this.readers = readers;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_OFFSETS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

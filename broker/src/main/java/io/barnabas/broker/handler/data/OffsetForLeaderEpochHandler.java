@@ -8,10 +8,9 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -30,23 +29,14 @@ import io.barnabas.protocol.wire.ApiMessage;
  * API 23 · OffsetForLeaderEpoch · v2–4. Returns the end offset of a leader epoch, so that a client can detect
  * truncation (KIP-320).
  */
-public final class OffsetForLeaderEpochHandler implements Handler<OffsetForLeaderEpochRequest> {
+public final class OffsetForLeaderEpochHandler extends AbstractHandler<OffsetForLeaderEpochRequest> {
     private final Partitions partitions;
     private final Cluster cluster;
 
     public OffsetForLeaderEpochHandler(Partitions partitions, Cluster cluster) {
+        super(ApiKey.OFFSET_FOR_LEADER_EPOCH, Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.partitions = partitions;
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.OFFSET_FOR_LEADER_EPOCH;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     }
 
     @Override

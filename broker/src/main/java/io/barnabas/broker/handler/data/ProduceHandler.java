@@ -10,10 +10,9 @@ import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -50,7 +49,7 @@ import io.barnabas.storage.runtime.Clock;
  * <p>Transactional batches: up to v11, the broker verifies that the producer has added the partition to its transaction;
  * from v12 on, it adds the partition itself (KIP-890).
  */
-public final class ProduceHandler implements Handler<ProduceRequest> {
+public final class ProduceHandler extends AbstractHandler<ProduceRequest> {
     private static final short FIRST_WITH_TRANSACTIONS = 3;
 
     private final Partitions partitions;
@@ -69,19 +68,10 @@ public final class ProduceHandler implements Handler<ProduceRequest> {
             Clock clock,
             int retryBackoffMs,
             int retryMaxMs) {
+        super(ApiKey.PRODUCE, Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.OVERLAPPING);
         this.partitions = partitions;
         this.cluster = cluster;
         this.transactions = new TransactionalAppends.Settings(verifier, timer, clock, retryBackoffMs, retryMaxMs);
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.PRODUCE;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.PER_RESOURCE, Cost.PER_BYTE, Ordering.OVERLAPPING);
     }
 
     /**

@@ -1,13 +1,10 @@
 package io.barnabas.broker.handler.topic;
 
-import java.util.concurrent.CompletionStage;
-
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -21,28 +18,16 @@ import io.barnabas.protocol.message.ApiKey;
  * API 45 · AlterPartitionReassignments · v0–1. Changes which brokers have the replicas of a partition (KIP-455).
  * kafka-reassign-partitions also sends this request before it moves replicas between log directories.
  */
-public final class AlterPartitionReassignmentsHandler implements Handler<AlterPartitionReassignmentsRequest> {
-    private final ControllerCall<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> controller;
-
+public final class AlterPartitionReassignmentsHandler
+        extends ControllerCallHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> {
     public AlterPartitionReassignmentsHandler(
             ControllerCall<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> controller) {
-        this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ALTER_PARTITION_REASSIGNMENTS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
-    }
-
-    @Override
-    public CompletionStage<AlterPartitionReassignmentsResponse> handle(
-            RequestContext context, AlterPartitionReassignmentsRequest request) {
-        return controller.ask(context, request);
+        super(
+                ApiKey.ALTER_PARTITION_REASSIGNMENTS,
+                Access.cluster(Operation.ALTER),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME,
+                controller);
     }
 
     @Override

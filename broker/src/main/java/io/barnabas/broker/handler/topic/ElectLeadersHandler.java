@@ -1,13 +1,10 @@
 package io.barnabas.broker.handler.topic;
 
-import java.util.concurrent.CompletionStage;
-
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -22,26 +19,9 @@ import io.barnabas.protocol.message.ElectLeadersResponse.ReplicaElectionResult;
  *
  * <p>v1: unclean elections in addition to preferred ones (KIP-460).
  */
-public final class ElectLeadersHandler implements Handler<ElectLeadersRequest> {
-    private final ControllerCall<ElectLeadersRequest, ElectLeadersResponse> controller;
-
+public final class ElectLeadersHandler extends ControllerCallHandler<ElectLeadersRequest, ElectLeadersResponse> {
     public ElectLeadersHandler(ControllerCall<ElectLeadersRequest, ElectLeadersResponse> controller) {
-        this.controller = controller;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.ELECT_LEADERS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
-    }
-
-    @Override
-    public CompletionStage<ElectLeadersResponse> handle(RequestContext context, ElectLeadersRequest request) {
-        return controller.ask(context, request);
+        super(ApiKey.ELECT_LEADERS, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
     }
 
     @Override

@@ -8,10 +8,9 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
-import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.PartitionImage;
@@ -27,21 +26,16 @@ import io.barnabas.protocol.message.ListPartitionReassignmentsResponse.OngoingTo
  * API 46 · ListPartitionReassignments · v0. Lists the partitions whose replicas are being reassigned. Partitions that
  * do not exist are left out.
  */
-public final class ListPartitionReassignmentsHandler implements Handler<ListPartitionReassignmentsRequest> {
+public final class ListPartitionReassignmentsHandler extends AbstractHandler<ListPartitionReassignmentsRequest> {
     private final Cluster cluster;
 
     public ListPartitionReassignmentsHandler(Cluster cluster) {
+        super(
+                ApiKey.LIST_PARTITION_REASSIGNMENTS,
+                Access.cluster(Operation.DESCRIBE),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
-    }
-
-    @Override
-    public ApiKey api() {
-        return ApiKey.LIST_PARTITION_REASSIGNMENTS;
-    }
-
-    @Override
-    public Declaration declaration() {
-        return new Declaration(Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
     }
 
     @Override
