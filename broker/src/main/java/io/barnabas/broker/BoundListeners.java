@@ -15,7 +15,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.NetworkSettings;
-import io.barnabas.broker.network.SocketBuffers;
+import io.barnabas.broker.network.socket.SocketBuffers;
 
 /**
  * The listeners of a broker or a controller. Remembers the ports that were bound, because the advertised addresses need

@@ -27,7 +27,7 @@ import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
 import io.barnabas.broker.telemetry.Telemetry;
-import io.barnabas.metadata.controller.PartitionHeap;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.RealDisk;

@@ -9,7 +9,7 @@ import java.util.function.IntFunction;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.TlsChangeCheck;
-import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
@@ -26,7 +26,7 @@ import io.barnabas.storage.runtime.Threads;
  */
 public interface BrokerEnvironment extends AutoCloseable {
     /** Runs the workers on the calling thread, if that is an I/O thread and has time for them. */
-    Jobs ioThreads();
+    IoJobExecutor ioThreads();
 
     /** Creates the threads that may wait for one disk. They are closed with this object. */
     Executor diskThreads(String name);

@@ -29,7 +29,7 @@ import io.barnabas.broker.controlplane.publisher.MetadataPublisher;
 import io.barnabas.broker.controlplane.publisher.PartitionReconciler;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.groupview.GroupPages;
-import io.barnabas.broker.history.Abandonment;
+import io.barnabas.broker.history.HistoryAbandonment;
 import io.barnabas.broker.history.HistoryCheck;
 import io.barnabas.broker.history.PositionWriter;
 import io.barnabas.broker.partition.Partitions;
@@ -122,7 +122,7 @@ public final class BrokerServer implements AutoCloseable {
         }
         logs = recovering.await(metadata::image);
         return abandons
-                ? Abandonment.ask(config.nodeId(), logs, metadata, controller)
+                ? HistoryAbandonment.ask(config.nodeId(), logs, metadata, controller)
                         .thenComposeAsync(done -> register(metadata, controller), environment.readThreads())
                 : register(metadata, controller);
     }

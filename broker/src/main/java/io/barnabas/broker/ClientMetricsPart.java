@@ -3,8 +3,8 @@ package io.barnabas.broker;
 import java.util.List;
 
 import io.barnabas.broker.clientmetrics.ClientMetrics;
-import io.barnabas.broker.clientmetrics.Exporter;
 import io.barnabas.broker.clientmetrics.HttpEndpoint;
+import io.barnabas.broker.clientmetrics.OtlpExporter;
 import io.barnabas.broker.config.OtlpUrl;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.client.GetTelemetrySubscriptionsHandler;
@@ -23,7 +23,7 @@ final class ClientMetricsPart {
         }
         LoggerFactory.getLogger(ClientMetricsPart.class).info("The metrics of clients go to {}", url.get());
         var environment = context.environment();
-        var exporter = parts.add(new Exporter(
+        var exporter = parts.add(new OtlpExporter(
                 new HttpEndpoint(url.get()),
                 environment.threads(),
                 environment.timer(),

@@ -11,7 +11,7 @@ import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.EmptyVolumes;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.logging.SignalLog;
-import io.barnabas.broker.network.peer.HostNames;
+import io.barnabas.broker.network.peer.PeerAddressLookup;
 import io.barnabas.protocol.NativeLibraries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +65,7 @@ public final class Main {
      * @throws BrokerStartException if the start fails for any other reason
      */
     public static Broker start(String... args) {
-        HostNames.shortenCache();
+        PeerAddressLookup.shortenCache();
         var arguments = Arguments.parse(args);
         startLogging();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->

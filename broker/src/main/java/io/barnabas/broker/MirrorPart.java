@@ -6,8 +6,8 @@ import java.util.function.IntFunction;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.handler.cluster.DescribeMirrorHandler;
 import io.barnabas.broker.mirror.MirrorContext;
+import io.barnabas.broker.mirror.MirrorManager;
 import io.barnabas.broker.mirror.MirrorMetrics;
-import io.barnabas.broker.mirror.Mirrors;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.peer.SourceAccess;
 import io.barnabas.broker.request.Handler;
@@ -17,7 +17,7 @@ import io.barnabas.metadata.image.MirrorSource;
 /** The part of a broker that copies the topics of another cluster. */
 final class MirrorPart {
     private final BrokerContext context;
-    private final Mirrors mirrors;
+    private final MirrorManager mirrors;
     /** They come with the first mirror, so that other brokers pay nothing for them. */
     private final AtomicBoolean hasMetrics = new AtomicBoolean();
 
@@ -25,7 +25,7 @@ final class MirrorPart {
     MirrorPart(BrokerContext context, ReplicasPart replicas, StartedParts started) {
         this.context = context;
         var environment = context.environment();
-        mirrors = started.add(new Mirrors(new MirrorContext(
+        mirrors = started.add(new MirrorManager(new MirrorContext(
                 replicas.cluster(),
                 replicas.partitions(),
                 context.controller(),

@@ -9,17 +9,17 @@ import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.controlplane.quorum.QuorumUsers;
-import io.barnabas.broker.network.Guards;
+import io.barnabas.broker.network.ListenerGuards;
 import io.barnabas.broker.network.peer.PeerSecurity;
 import io.barnabas.broker.network.tls.AdminTls;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.network.tls.RequestedRenewals;
-import io.barnabas.broker.quota.Quotas;
+import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.Authorizer;
-import io.barnabas.broker.security.acl.Acls;
-import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.security.acl.EnforcedAcls;
+import io.barnabas.broker.security.sasl.SaslListeners;
 import io.barnabas.broker.security.token.SecretCheck;
-import io.barnabas.broker.telemetry.Protection;
+import io.barnabas.broker.telemetry.EndpointProtection;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.metadata.image.MetadataChange;
@@ -29,12 +29,12 @@ import io.barnabas.storage.runtime.Clock;
 final class NodeSecurity implements AutoCloseable {
     private final StartedParts parts = new StartedParts();
     private final NodeConfig nodeConfig;
-    private final Guards guards;
+    private final ListenerGuards guards;
     private final Optional<AdminTls> adminTls;
     private final Optional<String> metricsToken;
     private final SecretCheck secretCheck;
     private final QuorumUsers users;
-    private final Acls acls;
+    private final EnforcedAcls acls;
     private final PeerSecurity toBrokers;
     private final PeerSecurity toControllers;
 
@@ -45,13 +45,13 @@ final class NodeSecurity implements AutoCloseable {
         secretCheck = new SecretCheck(config);
         try {
             var tls = parts.add(NodeTls.start(config, telemetry, clock::nowMs));
-            var logins = parts.add(Logins.of(config, telemetry, clock));
+            var logins = parts.add(SaslListeners.of(config, telemetry, clock));
             users = new QuorumUsers(config, logins::apply);
-            guards = new Guards(tls, logins, parts.add(Quotas.of(config, telemetry, clock)));
+            guards = new ListenerGuards(tls, logins, parts.add(QuotaManager.of(config, telemetry, clock)));
             adminTls = config.adminEndpoints().stream().anyMatch(AdminListener::usesTls)
                     ? Optional.of(parts.add(new AdminTls(config, telemetry, clock::nowMs)))
                     : Optional.empty();
-            acls = Acls.of(config, telemetry, clock);
+            acls = EnforcedAcls.of(config, telemetry, clock);
             toBrokers = config.isBroker() ? parts.add(PeerSecurity.toBrokers(config, tls)) : PeerSecurity.NONE;
             toControllers = parts.add(PeerSecurity.toControllers(config, tls));
         } catch (RuntimeException e) {
@@ -60,7 +60,7 @@ final class NodeSecurity implements AutoCloseable {
         }
     }
 
-    Guards guards() {
+    ListenerGuards guards() {
         return guards;
     }
 
@@ -68,8 +68,8 @@ final class NodeSecurity implements AutoCloseable {
         return acls.authorizer();
     }
 
-    Protection ofAdminEndpoints() {
-        return new Protection(adminTls.map(AdminTls::context), metricsToken);
+    EndpointProtection ofAdminEndpoints() {
+        return new EndpointProtection(adminTls.map(AdminTls::context), metricsToken);
     }
 
     TlsChangeCheck tlsChanges() {

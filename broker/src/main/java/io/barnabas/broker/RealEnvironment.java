@@ -14,7 +14,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.ThreadCounts;
 import io.barnabas.broker.config.TlsChangeCheck;
-import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
 import io.barnabas.broker.network.IoThreads;
@@ -106,7 +106,7 @@ final class RealEnvironment implements BrokerEnvironment {
     }
 
     @Override
-    public Jobs ioThreads() {
+    public IoJobExecutor ioThreads() {
         return ioThreads;
     }
 

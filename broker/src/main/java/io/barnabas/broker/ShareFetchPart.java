@@ -3,7 +3,7 @@ package io.barnabas.broker;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-import io.barnabas.broker.config.GroupSettings;
+import io.barnabas.broker.config.EffectiveGroupConfigs;
 import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.controlplane.channel.MetadataCatchUp;
 import io.barnabas.broker.handler.share.ShareAcknowledgeHandler;
@@ -11,8 +11,8 @@ import io.barnabas.broker.handler.share.ShareFetchHandler;
 import io.barnabas.broker.handler.share.ShareRequests;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.letters.DeadLetters;
-import io.barnabas.broker.share.partition.Disks;
 import io.barnabas.broker.share.partition.RangeRoom;
+import io.barnabas.broker.share.partition.ShareDiskThreads;
 import io.barnabas.broker.share.partition.SharePartitions;
 import io.barnabas.broker.share.partition.ShareRules;
 import io.barnabas.broker.share.partition.ShareSnapshot;
@@ -26,7 +26,7 @@ final class ShareFetchPart {
     private final BrokerContext context;
     private final ReplicasPart replicas;
     private final DeadLetters letters;
-    private final GroupSettings settings;
+    private final EffectiveGroupConfigs settings;
     private final SharePartitions shares;
     private final ShareSessions sessions;
 
@@ -34,8 +34,8 @@ final class ShareFetchPart {
         this.context = context;
         this.replicas = replicas;
         this.letters = letters;
-        settings = new GroupSettings(context.nodeConfig()::at);
-        var disks = new Disks() {
+        settings = new EffectiveGroupConfigs(context.nodeConfig()::at);
+        var disks = new ShareDiskThreads() {
             @Override
             public Executor threads(LogDirectory directory) {
                 return replicas.coldReads().threads(directory);

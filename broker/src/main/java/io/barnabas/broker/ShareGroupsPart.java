@@ -2,7 +2,7 @@ package io.barnabas.broker;
 
 import java.util.List;
 
-import io.barnabas.broker.config.GroupSettings;
+import io.barnabas.broker.config.EffectiveGroupConfigs;
 import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.coordinator.group.share.ShareGroupConfig;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
@@ -12,7 +12,7 @@ import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.handler.group.ShareGroupHandlers;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.share.groups.LatestOffsets;
-import io.barnabas.broker.share.groups.ShareOffsets;
+import io.barnabas.broker.share.groups.ShareOffsetLookup;
 import io.barnabas.broker.share.groups.StateCalls;
 import io.barnabas.broker.share.state.ShareStates;
 
@@ -22,19 +22,19 @@ final class ShareGroupsPart {
 
     ShareGroupsPart(BrokerContext context, ReplicasPart replicas, GroupCoordinator coordinator, ShareStates states) {
         var cluster = replicas.cluster();
-        var settings = new GroupSettings(context.nodeConfig()::at);
+        var settings = new EffectiveGroupConfigs(context.nodeConfig()::at);
         var config = new ShareGroupConfig(
                 context.config().intValue("group.share.max.size"), id -> pace(settings.of(id, cluster.image())));
         coordinator.addProtocol(parts -> new ShareProtocol(parts, config));
         coordinator.onEffect(StateWork.class, new StateCalls(coordinator, states)::make);
         var types = new GroupTypes(context.config());
-        var offsets =
-                new ShareOffsets(cluster, states, new LatestOffsets(cluster, replicas.partitions(), context.peers()));
+        var offsets = new ShareOffsetLookup(
+                cluster, states, new LatestOffsets(cluster, replicas.partitions(), context.peers()));
         handlers = ShareGroupHandlers.all(
                 coordinator, () -> types.refusalOfShareGroups(cluster.image()), cluster, offsets);
     }
 
-    private static Pace pace(GroupSettings.Values values) {
+    private static Pace pace(EffectiveGroupConfigs.Values values) {
         return new Pace(
                 values.intValue("share.session.timeout.ms"),
                 values.intValue("share.heartbeat.interval.ms"),

@@ -2,7 +2,7 @@ package io.barnabas.broker;
 
 import java.util.List;
 
-import io.barnabas.broker.config.GroupSettings;
+import io.barnabas.broker.config.EffectiveGroupConfigs;
 import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.share.ShareKey;
@@ -46,7 +46,7 @@ final class SharePart {
                 context.nodeConfig(),
                 autoTopics,
                 new GroupTypes(context.config()),
-                new GroupSettings(context.nodeConfig()::at));
+                new EffectiveGroupConfigs(context.nodeConfig()::at));
         letters = new LetterWriter(
                 topics,
                 new LetterProducer(replicas.partitions(), context.peers(), environment.timer()),

@@ -5,10 +5,10 @@ import java.util.List;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.Forwarding;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.streams.StreamsGroups;
+import io.barnabas.broker.groups.streams.TopologyTopics;
 import io.barnabas.broker.handler.streams.StreamsHandlers;
 import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.streams.StreamsGroups;
-import io.barnabas.broker.streams.TopologyTopics;
 
 /** The part of a broker that serves streams groups. */
 final class StreamsPart {

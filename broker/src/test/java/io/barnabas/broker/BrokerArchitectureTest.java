@@ -36,6 +36,19 @@ class BrokerArchitectureTest {
     }
 
     @Test
+    void connectionsOfClientsDoNotDependOnThoseToOtherNodes() {
+        noClasses()
+                .that()
+                .resideInAPackage("..broker.network..")
+                .and()
+                .resideOutsideOfPackage("..broker.network.peer..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("..broker.network.peer..")
+                .check(classes);
+    }
+
+    @Test
     void nettyStaysInTheNetworkPackage() {
         noClasses()
                 .that()
@@ -157,9 +170,8 @@ class BrokerArchitectureTest {
      * <li>{@code Main}, {@code Preload}, {@code RealEnvironment}: they provide the real ones
      * <li>{@code logging}, {@code client}: they do not take part in the work of a running broker
      *   <li>{@code format}: creates the ids of new log directories, before the broker starts
-     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code http}, {@code AdminEndpoint}, {@code
-     *       LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
-     *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code PatternThread}, {@code IoLoop}, {@code StallWatch}, {@code HostNames}: a
+     *   <li>{@code admin}, {@code groupview}, {@code web}, {@code http}, {@code AdminEndpoint}, {@code LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
+     *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code PatternThread}, {@code IoLoop}, {@code StallWatch}, {@code PeerAddressLookup}: a
      *       simulation replaces them
      *   <li>{@code TlsThreads}, {@code HostLookups}, {@code SystemNames}: a simulation has no TLS, and no limits for
      *       host names
@@ -179,7 +191,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|HostNames|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|PeerAddressLookup|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.network.SocketBuffers;
+import io.barnabas.broker.network.socket.SocketBuffers;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelOption;
 import org.junit.jupiter.api.Test;

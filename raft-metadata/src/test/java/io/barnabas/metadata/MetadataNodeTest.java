@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.metadata.controller.ConfigRules;
 import io.barnabas.metadata.controller.ControllerConfig;
-import io.barnabas.metadata.controller.Refusal;
 import io.barnabas.metadata.controller.TopicDefaults;
+import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.LevelRange;
 import io.barnabas.metadata.image.MetadataImage;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-import io.barnabas.junit.bridge.Nodes;
-import io.barnabas.junit.bridge.Users;
+import io.barnabas.junit.bridge.ClusterUsers;
+import io.barnabas.junit.bridge.EmbeddedNodes;
 
 /**
  * One or more brokers in this JVM, on free ports of the loopback address, with their data in a temporary folder.
@@ -24,10 +24,10 @@ public final class Barnabas implements AutoCloseable {
     private static final int MAX_NODES = 9;
 
     private final Path folder;
-    private final Nodes nodes;
-    private final Users users;
+    private final EmbeddedNodes nodes;
+    private final ClusterUsers users;
 
-    private Barnabas(int count, Map<String, String> config, Users users) throws IOException {
+    private Barnabas(int count, Map<String, String> config, ClusterUsers users) throws IOException {
         this.users = users;
         ProjectLog.quieten();
         folder = Files.createTempDirectory("barnabas-" + ProcessHandle.current().pid() + "-");
@@ -64,7 +64,7 @@ public final class Barnabas implements AutoCloseable {
      * @param config keys of a Kafka server.properties, for all nodes
      */
     public static Barnabas start(int nodes, Map<String, String> config) {
-        return start(nodes, config, Users.NONE);
+        return start(nodes, config, ClusterUsers.NONE);
     }
 
     /**
@@ -76,10 +76,10 @@ public final class Barnabas implements AutoCloseable {
      */
     public static Barnabas start(
             int nodes, Map<String, String> config, Map<String, String> passwords, List<String> acls) {
-        return start(nodes, config, new Users(passwords, acls));
+        return start(nodes, config, new ClusterUsers(passwords, acls));
     }
 
-    static Barnabas start(int nodes, Map<String, String> config, Users users) {
+    static Barnabas start(int nodes, Map<String, String> config, ClusterUsers users) {
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException("A cluster has 1 to " + MAX_NODES + " nodes, not " + nodes + ".");
         }
@@ -114,7 +114,7 @@ public final class Barnabas implements AutoCloseable {
 
     /** The settings of a Java client that may do everything, with or without users. The caller may add to them. */
     public Map<String, Object> adminConfig() {
-        return clientConfig(Users.ADMIN);
+        return clientConfig(ClusterUsers.ADMIN);
     }
 
     /** The ids of all nodes, in ascending order. They begin at 1. */

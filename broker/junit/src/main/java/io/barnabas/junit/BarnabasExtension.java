@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-import io.barnabas.junit.bridge.Users;
+import io.barnabas.junit.bridge.ClusterUsers;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -32,15 +32,15 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
     private final boolean shared;
     private final int nodes;
     private final Map<String, String> config;
-    private final Users users;
+    private final ClusterUsers users;
     private volatile Barnabas running;
 
     /** For {@link WithBarnabas}. */
     public BarnabasExtension() {
-        this(false, 1, Map.of(), Users.NONE);
+        this(false, 1, Map.of(), ClusterUsers.NONE);
     }
 
-    private BarnabasExtension(boolean shared, int nodes, Map<String, String> config, Users users) {
+    private BarnabasExtension(boolean shared, int nodes, Map<String, String> config, ClusterUsers users) {
         this.users = users;
         this.shared = shared;
         this.nodes = nodes;
@@ -54,7 +54,7 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
 
     /** One broker for all test classes of this JVM that ask for a shared one with the same configuration. */
     public static BarnabasExtension shared() {
-        return new BarnabasExtension(true, 1, Map.of(), Users.NONE);
+        return new BarnabasExtension(true, 1, Map.of(), ClusterUsers.NONE);
     }
 
     /** Returns a copy of this extension with one more key of a Kafka server.properties. */
@@ -123,8 +123,8 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         return context.getParent().flatMap(ExtensionContext::getTestClass).isPresent();
     }
 
-    private static Users usersOf(WithBarnabas annotation) {
-        var users = new Users(Map.of(), List.of(annotation.acls()));
+    private static ClusterUsers usersOf(WithBarnabas annotation) {
+        var users = new ClusterUsers(Map.of(), List.of(annotation.acls()));
         for (var user : annotation.users()) {
             var parts = user.split(":", 2);
             if (parts.length < 2) {
@@ -157,7 +157,7 @@ public final class BarnabasExtension implements BeforeAllCallback, ParameterReso
         return cluster();
     }
 
-    private record Setup(int nodes, Map<String, String> config, Users users) {}
+    private record Setup(int nodes, Map<String, String> config, ClusterUsers users) {}
 
     /**
      * JUnit closes this object together with the context that stores it. JUnit before 5.13 closes only a

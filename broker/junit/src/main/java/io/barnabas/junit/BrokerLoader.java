@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
-import io.barnabas.junit.bridge.Nodes;
+import io.barnabas.junit.bridge.EmbeddedNodes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -29,7 +29,7 @@ final class BrokerLoader extends ClassLoader {
     private static final String INSIDE = "io/barnabas/junit/inside/";
     private static final String LOG_PROVIDER = "services/org.slf4j.spi.SLF4JServiceProvider";
 
-    private static Nodes.Starter starter;
+    private static EmbeddedNodes.Starter starter;
 
     static {
         registerAsParallelCapable();
@@ -43,12 +43,12 @@ final class BrokerLoader extends ClassLoader {
         this.jars = jars;
     }
 
-    static synchronized Nodes.Starter starter() throws IOException {
+    static synchronized EmbeddedNodes.Starter starter() throws IOException {
         if (starter == null) {
             try {
                 starter = new BrokerLoader(openJars())
                         .loadClass("io.barnabas.junit.inside.NodeStarter")
-                        .asSubclass(Nodes.Starter.class)
+                        .asSubclass(EmbeddedNodes.Starter.class)
                         .getConstructor()
                         .newInstance();
             } catch (ReflectiveOperationException | LinkageError e) {
@@ -89,7 +89,7 @@ final class BrokerLoader extends ClassLoader {
     /** Our jars come before the parent, which also finds the libraries on the project's module path. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (name.startsWith(Nodes.class.getPackageName() + ".")) {
+        if (name.startsWith(EmbeddedNodes.class.getPackageName() + ".")) {
             return PROJECT.loadClass(name);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -4,7 +4,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.logging.Logger;
 
-import io.barnabas.junit.bridge.Log;
+import io.barnabas.junit.bridge.BridgedLogger;
 
 /** The log of the project under test: its SLF4J if that writes anywhere, otherwise java.util.logging. */
 final class ProjectLog {
@@ -24,7 +24,7 @@ final class ProjectLog {
         }
     }
 
-    static Log named(String name) {
+    static BridgedLogger named(String name) {
         return HAS_SLF4J ? new Slf4jLog(name) : new JdkLog(Logger.getLogger(name));
     }
 
@@ -43,7 +43,7 @@ final class ProjectLog {
         }
     }
 
-    private record JdkLog(Logger logger) implements Log {
+    private record JdkLog(Logger logger) implements BridgedLogger {
         @Override
         public boolean isEnabled(Level level) {
             return logger.isLoggable(of(level));

@@ -2,13 +2,13 @@ package io.barnabas.junit;
 
 import java.lang.System.Logger.Level;
 
-import io.barnabas.junit.bridge.Log;
+import io.barnabas.junit.bridge.BridgedLogger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLoggerFactory;
 
 /** A logger of the project's own SLF4J. That may be old, so use only methods that version 1.6 has. */
-final class Slf4jLog implements Log {
+final class Slf4jLog implements BridgedLogger {
     private static final String LOGBACK = "ch.qos.logback.classic.Logger";
 
     private final Logger logger;

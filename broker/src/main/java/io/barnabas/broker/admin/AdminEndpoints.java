@@ -14,7 +14,7 @@ import io.barnabas.broker.network.ListenFailure;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
-import io.barnabas.broker.telemetry.Protection;
+import io.barnabas.broker.telemetry.EndpointProtection;
 import io.barnabas.broker.telemetry.Telemetry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,7 @@ public final class AdminEndpoints implements AutoCloseable {
     private static final int STATE_RUNNING = 3;
     private static final int STATE_STOPPING = 6;
 
-    private final Protection protection;
+    private final EndpointProtection protection;
     private final Telemetry telemetry;
     private final Supplier<CheckResult> healthz;
     private final Supplier<CheckResult> readyz;
@@ -36,7 +36,7 @@ public final class AdminEndpoints implements AutoCloseable {
     private final CompletableFuture<Void> opening = new CompletableFuture<>();
 
     private AdminEndpoints(
-            Protection protection,
+            EndpointProtection protection,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
@@ -57,7 +57,7 @@ public final class AdminEndpoints implements AutoCloseable {
      */
     public static AdminEndpoints open(
             List<AdminListener> listeners,
-            Protection protection,
+            EndpointProtection protection,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
@@ -103,7 +103,9 @@ public final class AdminEndpoints implements AutoCloseable {
     private void open(AdminListener listener) {
         var address = listener.address();
         try {
-            var own = listener.usesTls() ? protection : new Protection(Optional.empty(), protection.metricsToken());
+            var own = listener.usesTls()
+                    ? protection
+                    : new EndpointProtection(Optional.empty(), protection.metricsToken());
             var endpoint = AdminEndpoint.open(address.host(), address.port(), own, telemetry, healthz, readyz, pages);
             LOG.info("The web UI, /metrics, /healthz and /readyz are at {}", listener.url(endpoint.port()));
             opened.add(endpoint);

@@ -43,7 +43,7 @@ final class BalanceJournal {
         }
     }
 
-    void accepted(Step step) {
+    void accepted(BalanceStep step) {
         if (step.request().cancels()) {
             LOG.warn("{}: cancelled the move of {}. {}", who(step.move()), step.partition(), step.reason());
             if (step.move() != null) {
@@ -63,7 +63,7 @@ final class BalanceJournal {
         }
     }
 
-    void doubtful(Step step) {
+    void doubtful(BalanceStep step) {
         LOG.info(
                 "{}: it is not known whether the move of {} was {}. {}",
                 who(step.move()),
@@ -100,12 +100,12 @@ final class BalanceJournal {
     }
 
     /** Logs only what has changed. */
-    void state(Status status, List<Integer> silentBrokers) {
+    void state(BalanceStatus status, List<Integer> silentBrokers) {
         if (!status.sentence().equals(sentence)) {
             sentence = status.sentence();
-            if (status.state() == Status.State.BLOCKED) {
+            if (status.state() == BalanceStatus.State.BLOCKED) {
                 LOG.warn("Automatic balance: {}", sentence);
-            } else if (status.state() != Status.State.OFF) {
+            } else if (status.state() != BalanceStatus.State.OFF) {
                 LOG.info("Automatic balance: {}", sentence);
             }
         }

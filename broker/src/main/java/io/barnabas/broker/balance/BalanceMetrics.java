@@ -17,7 +17,7 @@ final class BalanceMetrics {
     private BalanceMetrics() {}
 
     /** Returns all families. The image is null on a controller that is not active. */
-    static List<Family> of(MetadataImage image, Status status, int stalledMoves) {
+    static List<Family> of(MetadataImage image, BalanceStatus status, int stalledMoves) {
         var moves = Family.gauge("barnabas_balance_moves", "Reassignments under way", "cause");
         var underWay = image == null ? Map.<String, Integer>of() : underWay(image, status);
         var causes = new ArrayList<>(List.of(OTHER));
@@ -26,7 +26,7 @@ final class BalanceMetrics {
         }
         causes.forEach(cause -> moves.add(underWay.getOrDefault(cause, 0), cause));
         var states = Family.gauge("barnabas_balance_state", "1 for the state of the automatic balance", "state");
-        for (var state : Status.State.values()) {
+        for (var state : BalanceStatus.State.values()) {
             states.add(state == status.state() ? 1 : 0, state.label());
         }
         var waiting = Family.gauge("barnabas_balance_waiting_moves", "Automatic moves that are planned and not begun")
@@ -37,7 +37,7 @@ final class BalanceMetrics {
         return List.of(moves, states, waiting, stalled);
     }
 
-    private static Map<String, Integer> underWay(MetadataImage image, Status status) {
+    private static Map<String, Integer> underWay(MetadataImage image, BalanceStatus status) {
         var own = new HashMap<TopicPartition, OwnMove>();
         status.moves().forEach(move -> own.put(move.partition(), move));
         var counts = new HashMap<String, Integer>();

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.balance.Status.State;
+import io.barnabas.broker.balance.BalanceStatus.State;
 import io.barnabas.metadata.controller.LegacyMoveNote;
 import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.protocol.TopicPartition;
@@ -26,20 +26,20 @@ final class BalanceRules {
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     private final CopyProgress progress;
-    private final Map<MoveCause, Round> rounds = new EnumMap<>(MoveCause.class);
+    private final Map<MoveCause, BalanceRound> rounds = new EnumMap<>(MoveCause.class);
     /** When a move with this cause was last seen under way. */
     private final Map<MoveCause, Long> movedMs = new EnumMap<>(MoveCause.class);
 
     private long othersMs = LONG_AGO;
     private String note;
     private long noteMs = LONG_AGO;
-    private Situation now;
+    private BalanceSituation now;
 
     BalanceRules(CopyProgress progress) {
         this.progress = progress;
     }
 
-    void observe(Situation next, Reassignments.News news) {
+    void observe(BalanceSituation next, ReassignmentTracker.News news) {
         now = next;
         Stream.concat(now.reassignments().own().stream(), news.finished().stream())
                 .forEach(move -> movedMs.put(move.cause(), now.nowMs()));
@@ -55,7 +55,7 @@ final class BalanceRules {
         }
     }
 
-    List<Step> decide() {
+    List<BalanceStep> decide() {
         if (!now.settings().enabled() || areManyAway()) {
             rounds.clear();
             return List.of();
@@ -77,7 +77,7 @@ final class BalanceRules {
     }
 
     /** A refused move is tried again, after the others, if it still fits then. */
-    void refused(Step step) {
+    void refused(BalanceStep step) {
         if (!step.request().cancels() && rounds.containsKey(step.move().cause())) {
             rounds.get(step.move().cause()).waiting().add(step.move());
         }
@@ -107,7 +107,7 @@ final class BalanceRules {
     }
 
     /** Cancels the controller's other moves that hold the partition of a repair, or its place. */
-    private List<Step> makeWayForRepairs() {
+    private List<BalanceStep> makeWayForRepairs() {
         var repairs = rounds.get(MoveCause.REPAIR);
         if (repairs == null) {
             return List.of();
@@ -152,7 +152,7 @@ final class BalanceRules {
         if (cause != MoveCause.SHARE && now.sources(cause).isEmpty()) {
             rounds.remove(cause);
         } else if (hindrance(cause) == null && hasSettled(cause) && (round == null || !isRecent(round.plannedMs()))) {
-            rounds.put(cause, Round.plan(cause, now));
+            rounds.put(cause, BalanceRound.plan(cause, now));
         }
     }
 
@@ -195,8 +195,8 @@ final class BalanceRules {
         return isUrgentWaiting ? "More urgent moves come first." : null;
     }
 
-    private List<Step> begin(Round round) {
-        var steps = new ArrayList<Step>();
+    private List<BalanceStep> begin(BalanceRound round) {
+        var steps = new ArrayList<BalanceStep>();
         int places = freePlaces();
         int reorders = MAX_REORDERS;
         var room = new DiskRoom(now);
@@ -216,9 +216,9 @@ final class BalanceRules {
     }
 
     /** Describes the last decision, given the brokers that are spared because their copies have stalled. */
-    Status status(Set<Integer> stalled) {
+    BalanceStatus status(Set<Integer> stalled) {
         if (!now.settings().enabled()) {
-            return Status.OFF;
+            return BalanceStatus.OFF;
         }
         var moves = now.reassignments().own().stream()
                 .filter(move -> move.cause() != MoveCause.JOB)
@@ -228,13 +228,13 @@ final class BalanceRules {
                 .sum();
         if (areManyAway()) {
             var sentence = "Nothing is moved, because too many brokers are away: " + now.brokers(now::isMissed) + ".";
-            return new Status(State.BLOCKED, sentence, moves, waiting);
+            return new BalanceStatus(State.BLOCKED, sentence, moves, waiting);
         }
         if (!moves.isEmpty() || waiting > 0) {
-            return new Status(State.MOVING, "Replicas are being moved.", moves, waiting);
+            return new BalanceStatus(State.MOVING, "Replicas are being moved.", moves, waiting);
         }
         if (!stalled.isEmpty()) {
-            return new Status(
+            return new BalanceStatus(
                     State.BLOCKED,
                     "Moves to the brokers " + stalled
                             + " were given up, because they copied nothing or a heap is full.",
@@ -243,13 +243,13 @@ final class BalanceRules {
         }
         for (var round : rounds.values()) {
             if (round.obstacle() != null && hasSettled(round.cause())) {
-                return new Status(State.BLOCKED, "Cannot help " + round.obstacle(), moves, 0);
+                return new BalanceStatus(State.BLOCKED, "Cannot help " + round.obstacle(), moves, 0);
             }
         }
         var sentence = whyWaiting();
         return sentence == null
-                ? new Status(State.IDLE, "There is nothing to move.", moves, 0)
-                : new Status(State.WAITING, sentence, moves, 0);
+                ? new BalanceStatus(State.IDLE, "There is nothing to move.", moves, 0)
+                : new BalanceStatus(State.WAITING, sentence, moves, 0);
     }
 
     private String whyWaiting() {

@@ -3,9 +3,9 @@ package io.barnabas.broker.balance;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.barnabas.broker.client.balance.DiskLimits;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.DynamicConfigs;
+import io.barnabas.broker.planner.DiskLimits;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.barnabas.broker.client.balance.Move;
-import io.barnabas.broker.client.balance.ThrottleRates;
+import io.barnabas.broker.planner.PartitionMove;
+import io.barnabas.broker.planner.ThrottleRates;
 import io.barnabas.broker.text.Size;
 import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.PartitionImage;
@@ -44,9 +44,9 @@ final class CopyProgress {
     /** What all reassignments had left to copy. */
     private final Deque<SizeSample> left = new ArrayDeque<>();
 
-    private Situation now;
+    private BalanceSituation now;
 
-    void observe(Situation next) {
+    void observe(BalanceSituation next) {
         now = next;
         copies.keySet().retainAll(now.reassignments().underWay().keySet());
         receivedMs.keySet().removeIf(lane -> !now.brokers().contains(lane.broker()));
@@ -60,7 +60,7 @@ final class CopyProgress {
                 SLOW_MS);
     }
 
-    private void measure(Move move) {
+    private void measure(PartitionMove move) {
         var name = move.partition();
         var partition = now.partition(name);
         int leader = partition.leader();
@@ -99,31 +99,31 @@ final class CopyProgress {
         samples.addFirst(oldest);
     }
 
-    List<Integer> awaited(Move move) {
+    List<Integer> awaited(PartitionMove move) {
         return move.awaited(now.partition(move.partition()).isr());
     }
 
-    long bytesLeft(Move move) {
+    long bytesLeft(PartitionMove move) {
         var name = move.partition();
         return awaited(move).stream()
                 .mapToLong(id -> now.disks().missingOn(id, name, now.partition(name)))
                 .sum();
     }
 
-    long bytesCopied(Move move) {
+    long bytesCopied(PartitionMove move) {
         return move.added().stream()
                 .mapToLong(id -> Math.max(0, now.disks().sizeOn(id, move.partition())))
                 .sum();
     }
 
     /** See {@link ThrottleRates#used}. */
-    long usedRate(List<Move> moves) {
+    long usedRate(List<PartitionMove> moves) {
         return ThrottleRates.used(
                 moves, this::writeRate, move -> copies.get(move.partition()).leader());
     }
 
     /** Times in which the leader deleted segments say nothing, and are left out. */
-    private long writeRate(Move move) {
+    private long writeRate(PartitionMove move) {
         long bytes = 0;
         long ms = 0;
         SizeSample last = null;
@@ -141,19 +141,19 @@ final class CopyProgress {
      * Tells whether a broker has copied nothing for so long. While another copy to it or from the same leader grows,
      * this one may only be waiting for its turn under the throttle.
      */
-    boolean isStalled(Move move, int target, long forMs) {
+    boolean isStalled(PartitionMove move, int target, long forMs) {
         var copy = copies.get(move.partition());
         long lastMs =
                 Math.max(lastReceivedMs(move, target), sentMs.getOrDefault(lane(move, copy.leader()), copy.sinceMs()));
         return (now.disks().isKnown(target) || !now.isUp(target)) && now.nowMs() - lastMs >= forMs;
     }
 
-    boolean isStalled(Move move) {
+    boolean isStalled(PartitionMove move) {
         return awaited(move).stream()
                 .anyMatch(id -> isStalled(move, id, now.settings().stallMs()));
     }
 
-    boolean lacksLeaderFor(Move move, long ms) {
+    boolean lacksLeaderFor(PartitionMove move, long ms) {
         var copy = copies.get(move.partition());
         return copy.leader() == PartitionImage.NO_LEADER && now.nowMs() - copy.sinceMs() >= ms;
     }
@@ -164,19 +164,19 @@ final class CopyProgress {
                 && left.getLast().bytes() >= left.getFirst().bytes();
     }
 
-    private long lastReceivedMs(Move move, int target) {
+    private long lastReceivedMs(PartitionMove move, int target) {
         return Math.max(
                 copies.get(move.partition()).sinceMs(), receivedMs.getOrDefault(lane(move, target), Long.MIN_VALUE));
     }
 
-    private CopyLane lane(Move move, int broker) {
+    private CopyLane lane(PartitionMove move, int broker) {
         var own = now.reassignments().own(move.partition());
         return new CopyLane(broker, own != null, own != null && own.cause() == MoveCause.JOB);
     }
 
     /** Returns a sentence for each reason why some of these moves do not get on. */
-    List<String> hindrances(List<Move> moves) {
-        Map<String, List<Move>> stuck = new TreeMap<>();
+    List<String> hindrances(List<PartitionMove> moves) {
+        Map<String, List<PartitionMove>> stuck = new TreeMap<>();
         for (var move : moves) {
             awaited(move).stream()
                     .filter(id -> now.nowMs() - lastReceivedMs(move, id) >= STUCK_MS)
@@ -196,11 +196,11 @@ final class CopyProgress {
                     moves);
         }
         return stuck.entrySet().stream()
-                .map(each -> "Stuck: " + Move.names(each.getValue()) + ", because " + each.getKey() + ".")
+                .map(each -> "Stuck: " + PartitionMove.names(each.getValue()) + ", because " + each.getKey() + ".")
                 .toList();
     }
 
-    private Optional<String> fault(Move move, int target) {
+    private Optional<String> fault(PartitionMove move, int target) {
         if (!now.isUp(copies.get(move.partition()).leader())) {
             return Optional.of("there is no leader to copy from");
         }

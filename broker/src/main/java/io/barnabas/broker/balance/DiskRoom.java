@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.balance.Disks.ReportedDirectory;
-import io.barnabas.broker.client.balance.DiskSpace;
-import io.barnabas.broker.client.balance.Move;
+import io.barnabas.broker.balance.ReportedDisks.ReportedDirectory;
+import io.barnabas.broker.planner.DiskSpace;
+import io.barnabas.broker.planner.PartitionMove;
 import io.barnabas.protocol.Uuid;
 /** The space that each disk will have when the reassignments under way are done. It chooses the disks of new replicas. */
 final class DiskRoom {
-    private final Situation now;
+    private final BalanceSituation now;
     /** By broker and device. The fullest disk of a broker comes first. */
     private final Map<Integer, Map<Long, DiskSpace>> spaces = new HashMap<>();
 
-    DiskRoom(Situation now) {
+    DiskRoom(BalanceSituation now) {
         this.now = now;
         var disks = now.disks();
         for (int id : now.brokers()) {
@@ -70,7 +70,7 @@ final class DiskRoom {
      * Puts each new replica of a move on the disk with the most room. Returns the directories for a {@link
      * io.barnabas.metadata.image.ReplicaMove}; empty if a disk would get fuller than so many percent.
      */
-    Optional<List<Uuid>> reserve(Move move, int percent) {
+    Optional<List<Uuid>> reserve(PartitionMove move, int percent) {
         var partition = now.partition(move.partition());
         long bytes = Math.max(0, now.disks().size(move.partition(), partition));
         var chosen = new HashMap<Integer, ReportedDirectory>();

@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.balance.BrokerState;
-import io.barnabas.broker.client.balance.DiskLimits;
-import io.barnabas.broker.client.balance.JobPlanner;
-import io.barnabas.broker.client.balance.Layout;
-import io.barnabas.broker.client.balance.Move;
-import io.barnabas.broker.client.balance.MoveBatches;
-import io.barnabas.broker.client.balance.PartitionState;
-import io.barnabas.broker.client.balance.Plan;
+import io.barnabas.broker.planner.BrokerState;
+import io.barnabas.broker.planner.ClusterLayout;
+import io.barnabas.broker.planner.DiskLimits;
+import io.barnabas.broker.planner.JobPlanner;
+import io.barnabas.broker.planner.MoveBatches;
+import io.barnabas.broker.planner.PartitionMove;
+import io.barnabas.broker.planner.PartitionState;
+import io.barnabas.broker.planner.ReassignmentPlan;
 import io.barnabas.broker.text.Size;
 import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.MoveJob;
@@ -46,24 +46,24 @@ final class JobRules {
     private final int id;
     private final MoveTask task;
     private final CopyProgress progress;
-    private final Deque<List<Move>> batches = new ArrayDeque<>();
+    private final Deque<List<PartitionMove>> batches = new ArrayDeque<>();
     /** Why a move to this broker was given up. It gets no other one. */
     private final Map<Integer, String> givenUp = new TreeMap<>();
 
     private final Set<TopicPartition> elected = new HashSet<>();
     private final Set<String> configured = new HashSet<>();
-    private Situation now;
+    private BalanceSituation now;
     private int plans;
     private long nextPlanMs;
     /** The last moment at which replicas moved. Older reports about disks do not count. */
     private long movedIndex;
 
     private long movedMs;
-    private List<Move> awaited = List.of();
+    private List<PartitionMove> awaited = List.of();
     private Optional<String> waitingFor = Optional.empty();
     private Optional<String> raisedRate = Optional.empty();
 
-    JobRules(Situation now, CopyProgress progress) {
+    JobRules(BalanceSituation now, CopyProgress progress) {
         this.now = now;
         this.progress = progress;
         id = job().id();
@@ -79,7 +79,7 @@ final class JobRules {
         return now.image().moves().job();
     }
 
-    void observe(Situation next, boolean haveMovesEnded) {
+    void observe(BalanceSituation next, boolean haveMovesEnded) {
         now = next;
         if (haveMovesEnded) {
             moved();
@@ -176,8 +176,8 @@ final class JobRules {
     private MoverAction awaitMoves() {
         long patienceMs = Math.max(RETURN_MS, now.settings().stallMs());
         return !awaited.isEmpty() && awaited.stream().allMatch(move -> progress.lacksLeaderFor(move, patienceMs))
-                ? end(List.of(new Plan.Obstacle(
-                        Move.names(awaited),
+                ? end(List.of(new ReassignmentPlan.Obstacle(
+                        PartitionMove.names(awaited),
                         "There is no leader to copy from. Start its broker, and run the command again.")))
                 : MoverAction.NONE;
     }
@@ -201,19 +201,19 @@ final class JobRules {
     }
 
     /** The command refuses this too, but a topic may be created or changed while the job runs. */
-    private Plan withoutWeakening(Plan plan) {
+    private ReassignmentPlan withoutWeakening(ReassignmentPlan plan) {
         var weakens = plan.moves().stream()
                 .collect(Collectors.partitioningBy(move -> task.kind() == MoveTask.Kind.REPLICATE
                         && !MoveTask.TOPICS_WITH_OWN_MINIMUM.contains(move.topic())
                         && move.after().size() < Math.min(move.before().size(), now.minInsyncReplicas(move.topic()))));
         var obstacles = new ArrayList<>(plan.obstacles());
         weakens.get(true)
-                .forEach(move -> obstacles.add(new Plan.Obstacle(
+                .forEach(move -> obstacles.add(new ReassignmentPlan.Obstacle(
                         move.partition().toString(), "Its min.insync.replicas promises more replicas.")));
-        return new Plan(weakens.get(false), obstacles, plan.before(), plan.after());
+        return new ReassignmentPlan(weakens.get(false), obstacles, plan.before(), plan.after());
     }
 
-    private Layout layout() {
+    private ClusterLayout layout() {
         var room = new DiskRoom(now);
         var brokers = new ArrayList<BrokerState>();
         for (var registered : now.image().cluster().brokers()) {
@@ -229,13 +229,13 @@ final class JobRules {
                     all.totalBytes(),
                     room.openDisks(broker)));
         }
-        return new Layout(brokers, now.partitions(name -> true));
+        return new ClusterLayout(brokers, now.partitions(name -> true));
     }
 
     /** Moves that the cluster has outdated, or that need a broker that is down now, are left to the next plan. */
-    private MoverAction begin(List<Move> batch, JobPlanner planner) {
+    private MoverAction begin(List<PartitionMove> batch, JobPlanner planner) {
         var room = new DiskRoom(now);
-        var steps = new ArrayList<Step>();
+        var steps = new ArrayList<BalanceStep>();
         for (var move : batch) {
             if (isPossible(move, planner.replaces(move.partition()))) {
                 now.begin(new OwnMove(MoveCause.JOB, move, move.reason()), room).ifPresent(steps::add);
@@ -248,7 +248,7 @@ final class JobRules {
      * A replacement may wait for a dead broker that the replaced move has waited for. Otherwise neither of two dead
      * targets could be removed.
      */
-    private boolean isPossible(Move move, boolean replaces) {
+    private boolean isPossible(PartitionMove move, boolean replaces) {
         var partition = now.partition(move.partition());
         return partition != null
                 && now.isUp(partition.leader())
@@ -259,30 +259,31 @@ final class JobRules {
                                 || (replaces && partition.replicas().contains(broker)));
     }
 
-    private List<Plan.Obstacle> obstacles(Plan plan) {
-        var obstacles = new ArrayList<Plan.Obstacle>();
+    private List<ReassignmentPlan.Obstacle> obstacles(ReassignmentPlan plan) {
+        var obstacles = new ArrayList<ReassignmentPlan.Obstacle>();
         // The other kinds have reached their goal if other brokers have taken the replicas.
         if (task.kind() == MoveTask.Kind.BALANCE
                 || !plan.isEmpty()
                 || !plan.obstacles().isEmpty()) {
-            givenUp.forEach((broker, reason) -> obstacles.add(new Plan.Obstacle("broker " + broker, reason)));
+            givenUp.forEach(
+                    (broker, reason) -> obstacles.add(new ReassignmentPlan.Obstacle("broker " + broker, reason)));
             now.brokers(broker -> hasGoneDown(broker) && !givenUp.containsKey(broker))
-                    .forEach(broker ->
-                            obstacles.add(new Plan.Obstacle("broker " + broker, "It went down during the job.")));
+                    .forEach(broker -> obstacles.add(
+                            new ReassignmentPlan.Obstacle("broker " + broker, "It went down during the job.")));
             silentBrokers()
-                    .forEach(broker ->
-                            obstacles.add(new Plan.Obstacle("broker " + broker, "It does not report its disks.")));
+                    .forEach(broker -> obstacles.add(
+                            new ReassignmentPlan.Obstacle("broker " + broker, "It does not report its disks.")));
         }
         if (!plan.isEmpty()) {
-            obstacles.add(new Plan.Obstacle(
-                    Move.names(plan.moves()),
+            obstacles.add(new ReassignmentPlan.Obstacle(
+                    PartitionMove.names(plan.moves()),
                     "A leader or a broker is missing, or the cluster keeps changing. Run the command again."));
         }
         obstacles.addAll(plan.obstacles());
         return obstacles;
     }
 
-    private MoverAction finish(List<Plan.Obstacle> obstacles) {
+    private MoverAction finish(List<ReassignmentPlan.Obstacle> obstacles) {
         nextPlanMs = now.nowMs();
         for (var topic : task.topicsToConfigure()) {
             int wanted = task.minInsyncReplicas(now.minInsyncReplicas(topic));
@@ -292,7 +293,8 @@ final class JobRules {
                 if (configured.add(topic)) {
                     return new MoverAction.SetMinInsyncReplicas(topic, wanted);
                 }
-                obstacles.add(new Plan.Obstacle(topic, "The controller refuses min.insync.replicas=" + wanted + "."));
+                obstacles.add(new ReassignmentPlan.Obstacle(
+                        topic, "The controller refuses min.insync.replicas=" + wanted + "."));
             }
         }
         var due = now
@@ -309,7 +311,7 @@ final class JobRules {
         return end(obstacles);
     }
 
-    private MoverAction end(List<Plan.Obstacle> obstacles) {
+    private MoverAction end(List<ReassignmentPlan.Obstacle> obstacles) {
         var ended = job().toRecord(MoveJobState.ENDED)
                 .elected((int) elected.stream().filter(this::hasPreferredLeader).count());
         return new MoverAction.StoreRecords(List.of(ended.obstacles(stored(obstacles))));
@@ -320,7 +322,7 @@ final class JobRules {
         return partition != null && partition.leader() == partition.replicas().get(0);
     }
 
-    private static List<StoredObstacle> stored(List<Plan.Obstacle> obstacles) {
+    private static List<StoredObstacle> stored(List<ReassignmentPlan.Obstacle> obstacles) {
         var stored = new ArrayList<StoredObstacle>();
         obstacles.stream()
                 .limit(MAX_OBSTACLES)
@@ -334,7 +336,7 @@ final class JobRules {
         return stored;
     }
 
-    private boolean isOwn(Move move) {
+    private boolean isOwn(PartitionMove move) {
         var own = now.reassignments().own(move.partition());
         return own != null && own.cause() == MoveCause.JOB;
     }
@@ -351,7 +353,7 @@ final class JobRules {
         waitingFor.ifPresent(notices::add);
         notices.addAll(progress.hindrances(own));
         if (own.isEmpty() && !others.isEmpty()) {
-            notices.add("Waiting for reassignments that somebody else began: " + Move.names(others) + " ...");
+            notices.add("Waiting for reassignments that somebody else began: " + PartitionMove.names(others) + " ...");
         }
         progress.hindrances(others)
                 .forEach(reason -> notices.add(
@@ -363,7 +365,7 @@ final class JobRules {
                 watched.isEmpty() ? 0 : watched.size() + ahead.size(),
                 watched.stream().mapToLong(progress::bytesCopied).sum(),
                 watched.stream().mapToLong(progress::bytesLeft).sum()
-                        + ahead.stream().mapToLong(Move::bytes).sum(),
+                        + ahead.stream().mapToLong(PartitionMove::bytes).sum(),
                 now.throttle(own),
                 List.copyOf(notices));
     }

@@ -9,7 +9,7 @@ sealed interface MoverAction {
     MoverAction NONE = new Reassign(List.of());
 
     /** Begins or cancels moves. */
-    record Reassign(List<Step> steps) implements MoverAction {}
+    record Reassign(List<BalanceStep> steps) implements MoverAction {}
 
     /** Changes the job or the records of moves, and forgets those that have ended in these ways. */
     record StoreRecords(List<ApiMessage> records, List<OwnMove> finished, List<OwnMove> cancelled)

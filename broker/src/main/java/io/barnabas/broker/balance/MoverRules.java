@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.balance.Move;
-import io.barnabas.broker.client.balance.ThrottleRates;
+import io.barnabas.broker.planner.PartitionMove;
+import io.barnabas.broker.planner.ThrottleRates;
 import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MoveCause;
@@ -25,11 +25,11 @@ import io.barnabas.protocol.wire.ApiMessage;
  * #decide}, the caller reports what became of the action, and only then asks again.
  */
 final class MoverRules {
-    private final Presence presence = new Presence();
-    private final Disks disks = new Disks();
+    private final BrokerPresence presence = new BrokerPresence();
+    private final ReportedDisks disks = new ReportedDisks();
     private final SparedDisks sparedDisks = new SparedDisks();
     private final SparedDisks overflowedDisks = new SparedDisks();
-    private final Reassignments reassignments = new Reassignments();
+    private final ReassignmentTracker reassignments = new ReassignmentTracker();
     private final CopyProgress progress = new CopyProgress();
     private final BalanceRules automatic = new BalanceRules(progress);
     /** When a copy to this broker last stalled, or found no room in a heap. */
@@ -39,7 +39,7 @@ final class MoverRules {
     /** Null until a job runs. */
     private JobRules job;
 
-    private Situation now;
+    private BalanceSituation now;
 
     /** Notes a change of brokers at once, because a restart may fit between two decisions. */
     void observe(ClusterImage cluster, Set<Integer> ids, BalanceSettings settings, long nowMs) {
@@ -56,7 +56,7 @@ final class MoverRules {
         var undone = moves(news.cancelled(), true);
         if (isJobRunning && !undone.isEmpty()) {
             return new MoverAction.CancelJob(
-                    "Somebody else has cancelled or changed the move of " + Move.names(undone) + ".");
+                    "Somebody else has cancelled or changed the move of " + PartitionMove.names(undone) + ".");
         }
         var records = forgetEnded(news);
         adjustThrottle(true, records);
@@ -76,7 +76,7 @@ final class MoverRules {
     }
 
     /** The controller has committed this step. */
-    void accepted(Step step) {
+    void accepted(BalanceStep step) {
         expect(step);
         if (step.faultyBroker() >= 0 && step.move() != null && step.move().cause() == MoveCause.JOB && job != null) {
             job.gaveUp(step.partition(), step.faultyBroker(), step.reason());
@@ -84,12 +84,12 @@ final class MoverRules {
     }
 
     /** The controller has refused this step. */
-    void refused(Step step) {
+    void refused(BalanceStep step) {
         automatic.refused(step);
     }
 
     /** The planner does not know the heaps, and would choose this target again and again. */
-    void lacksHeap(Step step, String reason) {
+    void lacksHeap(BalanceStep step, String reason) {
         for (int target : step.move().move().added()) {
             if (step.move().cause() == MoveCause.JOB) {
                 job.gaveUp(step.partition(), target, reason);
@@ -100,14 +100,14 @@ final class MoverRules {
     }
 
     /** The controller may or may not have committed an action with these steps. The next image shows it. */
-    void doubtful(List<Step> steps) {
+    void doubtful(List<BalanceStep> steps) {
         steps.forEach(this::expect);
         if (job != null) {
             job.doubtful();
         }
     }
 
-    private void expect(Step step) {
+    private void expect(BalanceStep step) {
         reassignments.expectChange(step.partition());
         noteSize(step.partition());
     }
@@ -116,7 +116,7 @@ final class MoverRules {
         return sizes.merge(name, Math.max(0, disks.size(name, now.partition(name))), Math::max);
     }
 
-    private Reassignments.News look(MetadataImage image, BalanceSettings settings, long nowMs) {
+    private ReassignmentTracker.News look(MetadataImage image, BalanceSettings settings, long nowMs) {
         var news = reassignments.observe(image, settings.pauseMs(), nowMs);
         var brokers = new TreeSet<>(reassignments.holders());
         reassignments.underWay().values().forEach(partition -> brokers.addAll(partition.addingReplicas()));
@@ -135,7 +135,7 @@ final class MoverRules {
         stalledMs.keySet().stream()
                 .filter(id -> nowMs - stalledMs.get(id) <= repairsPauseMs)
                 .forEach(overflowed::add);
-        now = new Situation(image, settings, nowMs, brokers, spared, overflowed, presence, disks, reassignments);
+        now = new BalanceSituation(image, settings, nowMs, brokers, spared, overflowed, presence, disks, reassignments);
         progress.observe(now);
         automatic.observe(now, news);
         var stored = image.moves().job();
@@ -147,7 +147,7 @@ final class MoverRules {
         return news;
     }
 
-    private static List<Move> moves(Collection<OwnMove> own, boolean ofJob) {
+    private static List<PartitionMove> moves(Collection<OwnMove> own, boolean ofJob) {
         return own.stream()
                 .filter(move -> (move.cause() == MoveCause.JOB) == ofJob)
                 .map(OwnMove::move)
@@ -155,7 +155,7 @@ final class MoverRules {
     }
 
     /** Returns the records that remove the moves which have ended, and count them for their job. */
-    private List<ApiMessage> forgetEnded(Reassignments.News news) {
+    private List<ApiMessage> forgetEnded(ReassignmentTracker.News news) {
         var image = now.image();
         var records = new ArrayList<ApiMessage>();
         image.moves().all().stream()
@@ -195,7 +195,7 @@ final class MoverRules {
         }
     }
 
-    private Optional<Step> giveUpIfHopeless(Move move) {
+    private Optional<BalanceStep> giveUpIfHopeless(PartitionMove move) {
         var own = reassignments.own(move.partition());
         if ((own != null && own.cause() == MoveCause.JOB) || automatic.mayGiveUp(move.partition())) {
             for (int id : progress.awaited(move)) {
@@ -209,7 +209,7 @@ final class MoverRules {
     }
 
     /** Returns why a move to this broker should end; null if it should go on. */
-    private String whyHopeless(Move move, OwnMove own, int target) {
+    private String whyHopeless(PartitionMove move, OwnMove own, int target) {
         var settings = now.settings();
         var cause = own == null ? MoveCause.REPAIR : own.cause();
         boolean isOfJob = cause == MoveCause.JOB;
@@ -243,7 +243,7 @@ final class MoverRules {
         return now.brokers(id -> now.settings().enabled() && now.isSilent(id));
     }
 
-    Status status() {
+    BalanceStatus status() {
         return automatic.status(stalledMs.keySet());
     }
 

@@ -1,6 +1,6 @@
 package io.barnabas.broker.balance;
 
-import io.barnabas.broker.client.balance.Move;
+import io.barnabas.broker.planner.PartitionMove;
 import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.protocol.TopicPartition;
 
@@ -9,7 +9,7 @@ import io.barnabas.protocol.TopicPartition;
  *
  * @param reason a sentence for the log and the page
  */
-record OwnMove(MoveCause cause, Move move, String reason) {
+record OwnMove(MoveCause cause, PartitionMove move, String reason) {
     TopicPartition partition() {
         return move.partition();
     }

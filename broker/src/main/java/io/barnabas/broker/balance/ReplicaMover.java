@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.balance.Move;
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.planner.PartitionMove;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode.Lead;
@@ -64,7 +64,7 @@ public final class ReplicaMover implements AutoCloseable {
     private final ConcurrentSkipListMap<Integer, DiskUsageRequest> reports = new ConcurrentSkipListMap<>();
 
     private volatile BalanceSettings settings;
-    private volatile Status status = Status.OFF;
+    private volatile BalanceStatus status = BalanceStatus.OFF;
     private volatile JobProgress jobProgress = JobProgress.NONE;
     private volatile int stalledMoves;
     private volatile MovesImage moves = MetadataImage.EMPTY.moves();
@@ -222,7 +222,7 @@ public final class ReplicaMover implements AutoCloseable {
         if (action instanceof MoverAction.Reassign reassign && !reassign.steps().isEmpty()) {
             var steps = reassign.steps();
             await(
-                    controller.move(steps.stream().map(Step::request).toList(), seen),
+                    controller.move(steps.stream().map(BalanceStep::request).toList(), seen),
                     steps,
                     outcomes -> moved(steps, outcomes));
         } else if (action instanceof MoverAction.StoreRecords store) {
@@ -252,7 +252,7 @@ public final class ReplicaMover implements AutoCloseable {
         }
     }
 
-    private <R> void await(CompletionStage<R> answer, List<Step> steps, Consumer<R> whenCommitted) {
+    private <R> void await(CompletionStage<R> answer, List<BalanceStep> steps, Consumer<R> whenCommitted) {
         var asked = rules;
         var before = moves;
         asking = true;
@@ -277,7 +277,7 @@ public final class ReplicaMover implements AutoCloseable {
         }));
     }
 
-    private void moved(List<Step> steps, PlannedMove.Outcomes outcomes) {
+    private void moved(List<BalanceStep> steps, PlannedMove.Outcomes outcomes) {
         for (var step : steps) {
             if (outcomes.accepted().contains(step.request())) {
                 rules.accepted(step);
@@ -302,7 +302,7 @@ public final class ReplicaMover implements AutoCloseable {
                 .filter(own -> own.cause() != MoveCause.JOB)
                 .map(OwnMove::move)
                 .filter(move -> !move.after().get(0).equals(move.before().get(0)))
-                .map(Move::partition)
+                .map(PartitionMove::partition)
                 .toList();
         if (!due.isEmpty()) {
             // If this fails, the regular election of preferred leaders follows.
@@ -330,7 +330,7 @@ public final class ReplicaMover implements AutoCloseable {
     private void forget() {
         rules = null;
         inDoubt = false;
-        status = Status.OFF;
+        status = BalanceStatus.OFF;
         stalledMoves = 0;
         journal.state(status, List.of());
     }
@@ -342,7 +342,7 @@ public final class ReplicaMover implements AutoCloseable {
         }
         // The rules must be forgotten when the work ends, because they miss what happens until the next.
         if (isEnabled() || rules != null) {
-            boolean isBusy = moves.isBusy() || status.state() == Status.State.MOVING;
+            boolean isBusy = moves.isBusy() || status.state() == BalanceStatus.State.MOVING;
             long longestMs = moves.job().isRunning() && isActive()
                     ? JOB_INTERVAL_MS
                     : isBusy ? BUSY_INTERVAL_MS : Long.MAX_VALUE;

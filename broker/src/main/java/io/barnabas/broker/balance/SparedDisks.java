@@ -22,7 +22,7 @@ final class SparedDisks {
     }
 
     /** Notes which of these brokers are fuller than so many percent, forgets all others, and returns those that are spared. */
-    Set<Integer> observe(Set<Integer> ids, Disks disks, int percent, BalanceSettings settings, long nowMs) {
+    Set<Integer> observe(Set<Integer> ids, ReportedDisks disks, int percent, BalanceSettings settings, long nowMs) {
         brokers.keySet().retainAll(ids);
         for (int id : ids) {
             if (disks.percent(id) > percent) {

@@ -3,7 +3,7 @@ package io.barnabas.broker.clientmetrics;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-import io.barnabas.broker.clientmetrics.Subscriptions.Wanted;
+import io.barnabas.broker.clientmetrics.MetricsSubscriptions.Wanted;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 
@@ -14,7 +14,7 @@ final class ClientInstance {
     private static final long SHORTEST_MEMORY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int REMEMBERED_INTERVALS = 3;
 
-    private final Subscriptions source;
+    private final MetricsSubscriptions source;
     private final Wanted wanted;
     private final int subscriptionId;
     private final long intervalNanos;
@@ -27,7 +27,7 @@ final class ClientInstance {
     private boolean hasTerminated;
     private ErrorCode lastError = ErrorCode.NONE;
 
-    ClientInstance(Uuid id, Subscriptions source, Wanted wanted, long now) {
+    ClientInstance(Uuid id, MetricsSubscriptions source, Wanted wanted, long now) {
         this.source = source;
         this.wanted = wanted;
         subscriptionId = hash(id, wanted);
@@ -51,7 +51,7 @@ final class ClientInstance {
         return subscriptionId;
     }
 
-    boolean isFrom(Subscriptions subscriptions) {
+    boolean isFrom(MetricsSubscriptions subscriptions) {
         return source.equals(subscriptions);
     }
 

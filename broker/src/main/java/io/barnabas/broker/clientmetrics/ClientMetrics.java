@@ -47,7 +47,7 @@ public final class ClientMetrics {
     private final LongAdder unreadable = new LongAdder();
 
     private ConfigsImage parsedConfigs;
-    private Subscriptions subscriptions = new Subscriptions(Map.of(), LOG::warn);
+    private MetricsSubscriptions subscriptions = new MetricsSubscriptions(Map.of(), LOG::warn);
 
     /** Passes each accepted push to {@code export}, as the body of an OTLP request. That must not wait. */
     public ClientMetrics(
@@ -57,7 +57,7 @@ public final class ClientMetrics {
             Supplier<Uuid> newId,
             Consumer<byte[]> export) {
         this.nodeId = config.nodeId();
-        this.maxBytes = Math.min(config.intValue("telemetry.max.bytes"), Exporter.MAX_QUEUED_BYTES);
+        this.maxBytes = Math.min(config.intValue("telemetry.max.bytes"), OtlpExporter.MAX_QUEUED_BYTES);
         this.configs = configs;
         this.clock = clock;
         this.newId = newId;
@@ -155,7 +155,7 @@ public final class ClientMetrics {
     }
 
     @SuppressWarnings("ReferenceEquality") // An image keeps the parts that have not changed.
-    private synchronized Subscriptions subscriptions() {
+    private synchronized MetricsSubscriptions subscriptions() {
         var now = configs.get();
         if (now != parsedConfigs) {
             subscriptions = subscriptions.updated(now, LOG::warn);

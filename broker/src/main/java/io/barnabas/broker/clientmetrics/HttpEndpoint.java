@@ -14,7 +14,7 @@ import io.barnabas.broker.config.OtlpUrl;
  * Sends OTLP over HTTP. It uses {@link HttpURLConnection}, which is in {@code java.base} and needs no thread of its own;
  * the JDK's newer client would add a module to the image.
  */
-public final class HttpEndpoint implements Endpoint {
+public final class HttpEndpoint implements OtlpEndpoint {
     /** A response that is read to its end leaves the connection open for the next request. */
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
 
@@ -32,8 +32,8 @@ public final class HttpEndpoint implements Endpoint {
             underWay = http;
             // A redirect would take the password to another host.
             http.setInstanceFollowRedirects(false);
-            http.setConnectTimeout(Exporter.TIMEOUT_MS);
-            http.setReadTimeout(Exporter.TIMEOUT_MS);
+            http.setConnectTimeout(OtlpExporter.TIMEOUT_MS);
+            http.setReadTimeout(OtlpExporter.TIMEOUT_MS);
             http.setDoOutput(true);
             http.setRequestProperty("Content-Type", "application/x-protobuf");
             http.setRequestProperty("Accept", "application/x-protobuf");

@@ -146,7 +146,7 @@ public final class TlsChecks {
                         identity.key().getAlgorithm());
                 return Optional.empty();
             } catch (CertificateException e) {
-                reasons.add(identity + ": " + TlsFailures.explain(e));
+                reasons.add(identity + ": " + ServerTlsFailures.explain(e));
             }
         }
         return reasons.stream().findFirst();

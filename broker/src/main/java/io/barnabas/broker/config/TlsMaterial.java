@@ -19,7 +19,7 @@ import io.barnabas.broker.client.security.KeyStores.Identity;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.TlsListener.ClientCertificates;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 
 /** The stores of a listener as they were read at one time, and its other TLS settings. Immutable. */
 public final class TlsMaterial {
@@ -167,7 +167,7 @@ public final class TlsMaterial {
 
     private static String describe(List<Identity> keys) {
         return keys.stream()
-                .map(key -> Escapes.name(key + " (alias " + key.alias() + ")"))
+                .map(key -> TerminalEscapes.name(key + " (alias " + key.alias() + ")"))
                 .collect(Collectors.joining(" or "));
     }
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.barnabas.broker.coordinator.group.GroupShard;
-import io.barnabas.broker.coordinator.group.consumer.ConsumerProtocol;
+import io.barnabas.broker.coordinator.group.consumer.ConsumerGroupProtocol;
 import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.MemberProfile;
@@ -16,7 +16,7 @@ import io.barnabas.broker.pattern.BoundedPattern;
 import io.barnabas.broker.pattern.MatchBudget;
 import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.pattern.RefusedPatternException;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +54,8 @@ public final class RegexSubscriptions {
         new Resolution(wanted).next(0);
     }
 
-    private static ConsumerProtocol consumers(GroupShard shard) {
-        return shard.protocol(ConsumerProtocol.class);
+    private static ConsumerGroupProtocol consumers(GroupShard shard) {
+        return shard.protocol(ConsumerGroupProtocol.class);
     }
 
     private static String clientOf(Caller caller) {
@@ -86,7 +86,7 @@ public final class RegexSubscriptions {
                 } catch (RefusedPatternException e) {
                     warn(regex, e.getMessage());
                 } catch (RuntimeException e) {
-                    LOG.error("A regular expression of the group {} failed", Escapes.name(wanted.groupId()), e);
+                    LOG.error("A regular expression of the group {} failed", TerminalEscapes.name(wanted.groupId()), e);
                 } finally {
                     next(index + 1);
                 }
@@ -116,8 +116,9 @@ public final class RegexSubscriptions {
                 hasWarned = true;
                 LOG.warn(
                         "The regular expression {} of the group {} gets no new topics, because {}",
-                        Escapes.name(regex.length() > SHOWN_CHARS ? regex.substring(0, SHOWN_CHARS) + "..." : regex),
-                        Escapes.name(wanted.groupId()),
+                        TerminalEscapes.name(
+                                regex.length() > SHOWN_CHARS ? regex.substring(0, SHOWN_CHARS) + "..." : regex),
+                        TerminalEscapes.name(wanted.groupId()),
                         reason);
             }
         }

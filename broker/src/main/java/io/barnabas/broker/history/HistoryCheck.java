@@ -7,8 +7,8 @@ import java.util.Optional;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.lifecycle.RefusedBrokerException;
-import io.barnabas.metadata.image.History;
-import io.barnabas.metadata.image.History.Position;
+import io.barnabas.metadata.image.MetadataHistory;
+import io.barnabas.metadata.image.MetadataHistory.Position;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.storage.checkpoint.DamagedFileException;
 import io.barnabas.storage.checkpoint.MetadataPosition;
@@ -127,7 +127,7 @@ public final class HistoryCheck {
         return Optional.ofNullable(stranger)
                 .map(name -> new Mismatch(
                         directory,
-                        History.FIRST_ERA,
+                        MetadataHistory.FIRST_ERA,
                         "has partitions such as " + name + ", but the cluster knows neither these nor this broker"));
     }
 }

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.barnabas.metadata.image.History.Position;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataHistory.Position;
 import io.barnabas.storage.checkpoint.MetadataPosition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.store.LogStore;

@@ -27,26 +27,31 @@ import org.slf4j.LoggerFactory;
 /**
  * The compaction of an old Kafka may remove the last batches of a log. The copy would then never reach the source's high
  * watermark. This class checks one such suspicion, and ends the gap with a batch without records. A source with slow
- * remote storage also answers without records, so one empty answer proves nothing. Used in the {@link Mailbox}, while the
+ * remote storage also answers without records, so one empty answer proves nothing. Used in the {@link MirrorMailbox}, while the
  * copy is busy.
  */
 final class EndGap {
-    private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorManager.class);
     private static final int CONSUMER = -1;
     private static final int NO_SESSION = -1;
     private static final int PATIENCE_MS = 3_000;
 
     private final MirrorCopy copy;
-    private final Verdict.FetchFrom leader;
+    private final MirrorVerdict.FetchFrom leader;
     private final Position at;
     private final SourceCluster source;
     private final MirrorWriter writer;
-    private final Mailbox mailbox;
-    private final Consumer<Verdict> done;
+    private final MirrorMailbox mailbox;
+    private final Consumer<MirrorVerdict> done;
     private PartitionData answer;
 
     /** @param done gets the result of the write; null if no gap was proven, and the copy then says why it waits */
-    EndGap(MirrorCopy copy, SourceCluster source, MirrorWriter writer, Mailbox mailbox, Consumer<Verdict> done) {
+    EndGap(
+            MirrorCopy copy,
+            SourceCluster source,
+            MirrorWriter writer,
+            MirrorMailbox mailbox,
+            Consumer<MirrorVerdict> done) {
         this.copy = copy;
         this.leader = copy.leader;
         this.at = copy.position();
@@ -162,7 +167,7 @@ final class EndGap {
                 .partitionLeaderEpoch(epoch)
                 .build();
         writer.take(copy, at, answer.records(RecordBytes.of(batch)), verdict -> {
-            if (verdict instanceof Verdict.Append) {
+            if (verdict instanceof MirrorVerdict.Append) {
                 LOG.warn(
                         "The source has no records at the offsets {} to {} of {}, at the end of its log. Compaction"
                                 + " has probably removed them. The copy goes on after them",

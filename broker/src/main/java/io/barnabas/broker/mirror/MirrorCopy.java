@@ -14,7 +14,7 @@ import io.barnabas.storage.file.StorageException;
 
 /**
  * A partition of the mirror that this broker leads, during one leader epoch and one state of its topic. Only tasks of the
- * {@link Mailbox} change it, and the partition's worker while it is {@link #busy}. Volatile fields are for any thread.
+ * {@link MirrorMailbox} change it, and the partition's worker while it is {@link #busy}. Volatile fields are for any thread.
  */
 final class MirrorCopy {
     /** After this silence, it is no longer known that the copy has everything. */
@@ -30,7 +30,7 @@ final class MirrorCopy {
     final FollowerLead lead;
 
     /** Null while it is not known, or while no fetcher has the copy. */
-    Verdict.FetchFrom leader;
+    MirrorVerdict.FetchFrom leader;
 
     volatile MirrorFetcher fetcher;
     /** Whether a write, a question to the source or a pause must end before the next Fetch. */
@@ -42,7 +42,7 @@ final class MirrorCopy {
     /** How many of these errors were OFFSET_OUT_OF_RANGE. */
     int refusals;
     /** Null while the source's metadata has the partition. */
-    Doubt doubt;
+    MissingPartitionReports doubt;
     /** Not null once the topic must stop. */
     String stopReason;
     /** The offset at which the source last had more to give, but gave nothing. */

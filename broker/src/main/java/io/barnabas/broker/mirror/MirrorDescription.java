@@ -19,15 +19,15 @@ import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.DeletedTopicNotes;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
-/** Builds one answer to DescribeMirror from the metadata, the logs, and what the {@link Copier} has seen. Any thread. */
+/** Builds one answer to DescribeMirror from the metadata, the logs, and what the {@link SourceCopier} has seen. Any thread. */
 final class MirrorDescription {
     private final MetadataImage image;
     private final Partitions partitions;
-    private final Copier copier;
+    private final SourceCopier copier;
     private final long nowMs;
 
     /** @param copier null if it has not begun */
-    MirrorDescription(MetadataImage image, Partitions partitions, Copier copier, long nowMs) {
+    MirrorDescription(MetadataImage image, Partitions partitions, SourceCopier copier, long nowMs) {
         this.image = image;
         this.partitions = partitions;
         this.copier = copier;

@@ -16,7 +16,7 @@ import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /**
  * Fetches from one broker of the source over one connection, as a consumer with {@code read_uncommitted} does. The next
- * request is sent when the last response is written, so it holds one response at most. Used in the {@link Mailbox}.
+ * request is sent when the last response is written, so it holds one response at most. Used in the {@link MirrorMailbox}.
  */
 final class MirrorFetcher {
     private static final int MAX_WAIT_MS = 500;
@@ -41,7 +41,7 @@ final class MirrorFetcher {
     private final SourceCluster source;
     private final MirrorWriter writer;
     private final MirrorRate rate;
-    private final Mailbox mailbox;
+    private final MirrorMailbox mailbox;
     private final Owner owner;
 
     /** Whether a request, the writes of its response, or a pause is under way. */
@@ -61,7 +61,7 @@ final class MirrorFetcher {
         int maxResponseBytes();
 
         /** Gets a busy copy whose part of a response has been dealt with. */
-        void settle(MirrorCopy copy, Verdict verdict);
+        void settle(MirrorCopy copy, MirrorVerdict verdict);
 
         /** Gets a copy that is behind the source, but gets no records. */
         void starves(MirrorCopy copy);
@@ -74,7 +74,7 @@ final class MirrorFetcher {
             SourceCluster source,
             MirrorWriter writer,
             MirrorRate rate,
-            Mailbox mailbox,
+            MirrorMailbox mailbox,
             Owner owner) {
         this.brokerId = brokerId;
         this.connection = connection;
@@ -222,7 +222,7 @@ final class MirrorFetcher {
                     }
                 });
             } else {
-                owner.settle(copy, new Verdict.Wait("The source has not confirmed the id of the topic."));
+                owner.settle(copy, new MirrorVerdict.Wait("The source has not confirmed the id of the topic."));
                 countDown.run();
             }
         }

@@ -13,7 +13,7 @@ import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /**
  * Gives each partition to a {@link MirrorFetcher} for its leader at the source, and takes it away while there is trouble.
- * Used in the {@link Mailbox}.
+ * Used in the {@link MirrorMailbox}.
  */
 final class MirrorFetchers implements MirrorFetcher.Owner {
     /** So that one receives while the records of the other are written. */
@@ -27,7 +27,7 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
     private final SourceOffsets offsets;
     private final MirrorWriter writer;
     private final MirrorRate rate;
-    private final Mailbox mailbox;
+    private final MirrorMailbox mailbox;
     private final Consumer<MirrorCopy> stopped;
     private final Map<Integer, List<MirrorFetcher>> fetchers = new HashMap<>();
     /** Those with an {@link EndGap} under way. A second one would wait behind it, and fetch nothing meanwhile. */
@@ -41,7 +41,7 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
             SourceOffsets offsets,
             MirrorWriter writer,
             MirrorRate rate,
-            Mailbox mailbox,
+            MirrorMailbox mailbox,
             Consumer<MirrorCopy> stopped) {
         this.source = source;
         this.offsets = offsets;
@@ -65,14 +65,16 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
             return;
         }
         withdraw(copy);
-        if (verdict instanceof Verdict.FetchFrom leader) {
+        if (verdict instanceof MirrorVerdict.FetchFrom leader) {
             var fetcher = choose(leader.brokerId(), copy);
             working += fetcher.size() == 0 ? 1 : 0;
             copy.leader = leader;
             copy.fetcher = fetcher;
             fetcher.add(copy);
         } else {
-            copy.waiting = verdict instanceof Verdict.Stop stop ? stop.reason() : ((Verdict.Wait) verdict).reason();
+            copy.waiting = verdict instanceof MirrorVerdict.Stop stop
+                    ? stop.reason()
+                    : ((MirrorVerdict.Wait) verdict).reason();
             source.refreshSoon();
         }
     }
@@ -119,23 +121,23 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
     }
 
     @Override
-    public void settle(MirrorCopy copy, Verdict verdict) {
+    public void settle(MirrorCopy copy, MirrorVerdict verdict) {
         if (!copy.wantsRecords()) {
             withdraw(copy);
-        } else if (verdict instanceof Verdict.AskForRange) {
+        } else if (verdict instanceof MirrorVerdict.AskForRange) {
             var leader = copy.leader;
             withdraw(copy);
             offsets.explainRefusal(copy, leader, explanation -> settle(copy, explanation));
-        } else if (verdict instanceof Verdict.Jump jump) {
+        } else if (verdict instanceof MirrorVerdict.Jump jump) {
             copy.jumpTo = jump.offset();
             copy.uncomparedAt = jump.offset();
             free(copy);
-        } else if (verdict instanceof Verdict.Wait wait) {
+        } else if (verdict instanceof MirrorVerdict.Wait wait) {
             pause(copy, wait.reason());
-        } else if (verdict instanceof Verdict.Stop stop) {
+        } else if (verdict instanceof MirrorVerdict.Stop stop) {
             stop(copy, stop.reason());
         } else {
-            boolean isEmpty = verdict instanceof Verdict.Append append
+            boolean isEmpty = verdict instanceof MirrorVerdict.Append append
                     && !append.batches().hasRemaining();
             if (!isEmpty || copy.errors > 0 || copy.logEnd() >= copy.sourceEnd) {
                 copy.waiting = null;
@@ -162,7 +164,7 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
         withdraw(copy);
     }
 
-    private void checked(MirrorCopy copy, int brokerId, Verdict written) {
+    private void checked(MirrorCopy copy, int brokerId, MirrorVerdict written) {
         checkedBrokers.remove(brokerId);
         if (written == null) {
             free(copy);

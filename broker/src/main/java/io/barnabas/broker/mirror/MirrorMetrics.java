@@ -78,7 +78,7 @@ public final class MirrorMetrics {
             if (topic.led().isEmpty()) {
                 continue;
             }
-            var progress = CopyProgress.of(topic.state(), topic.led());
+            var progress = MirroredTopicProgress.of(topic.state(), topic.led());
             progress.lagRecords().ifPresent(records -> lag.add((double) records, topic.name()));
             progress.lagMs().ifPresent(ms -> age.add(ms / MS_PER_SECOND, topic.name()));
             waiting.add(progress.waits().size(), topic.name());

@@ -37,37 +37,38 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
     record Position(long offset, int epoch, long logEnd, int highestEpoch, boolean isEmpty) {}
 
     /**
-     * Finds the leader in the source's metadata. One broker's metadata may be old, so a Stop needs {@link Doubt}.
+     * Finds the leader in the source's metadata. One broker's metadata may be old, so a Stop needs {@link MissingPartitionReports}.
      *
      * @param partition null if the topic lacks it
      */
-    Verdict locate(MetadataResponseTopic topic, MetadataResponsePartition partition, int highestEpoch) {
+    MirrorVerdict locate(MetadataResponseTopic topic, MetadataResponsePartition partition, int highestEpoch) {
         var error = ErrorCode.of(topic.errorCode());
         if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-            return new Verdict.Stop("The topic " + name.topic() + " was deleted at the source.");
+            return new MirrorVerdict.Stop("The topic " + name.topic() + " was deleted at the source.");
         }
         if (error != ErrorCode.NONE) {
             return refused(error);
         }
         if (!sourceTopicId.equals(Uuid.ZERO) && !sourceTopicId.equals(topic.topicId())) {
             return topic.topicId().equals(Uuid.ZERO)
-                    ? new Verdict.Wait("The source does not tell the id of the topic.")
-                    : new Verdict.Stop("The topic " + name.topic() + " was deleted and created again at the source: its"
-                            + " id is " + topic.topicId() + " instead of " + sourceTopicId + ".");
+                    ? new MirrorVerdict.Wait("The source does not tell the id of the topic.")
+                    : new MirrorVerdict.Stop(
+                            "The topic " + name.topic() + " was deleted and created again at the source: its"
+                                    + " id is " + topic.topicId() + " instead of " + sourceTopicId + ".");
         }
         if (partition == null) {
-            return new Verdict.Stop(
+            return new MirrorVerdict.Stop(
                     "The source no longer has " + name + ". The topic was probably deleted and created again.");
         }
         if (partition.leaderId() < 0) {
-            return new Verdict.Wait("The partition has no leader at the source.");
+            return new MirrorVerdict.Wait("The partition has no leader at the source.");
         }
         if (partition.leaderEpoch() >= 0 && partition.leaderEpoch() < highestEpoch) {
-            return new Verdict.Stop(
+            return new MirrorVerdict.Stop(
                     "The source leads " + name + " in epoch " + partition.leaderEpoch() + ", but records" + " of epoch "
                             + highestEpoch + " were copied. The topic was probably deleted and created again.");
         }
-        return new Verdict.FetchFrom(partition.leaderId(), partition.leaderEpoch());
+        return new MirrorVerdict.FetchFrom(partition.leaderId(), partition.leaderEpoch());
     }
 
     /** Whether this metadata is about the topic that is copied, as far as ids can tell. */
@@ -78,10 +79,10 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
     }
 
     /** Judges the source's answer to a Fetch from this position. */
-    Verdict judge(Position at, PartitionData data) {
+    MirrorVerdict judge(Position at, PartitionData data) {
         var error = ErrorCode.of(data.errorCode());
         if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-            return new Verdict.AskForRange();
+            return new MirrorVerdict.AskForRange();
         }
         if (error != ErrorCode.NONE) {
             return refused(error);
@@ -90,11 +91,11 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
             long end = data.divergingEpoch().endOffset();
             return end < at.offset
                     ? lost(end, at.offset)
-                    : new Verdict.Stop(unknownEpoch(at) + " Its epoch before that one is "
+                    : new MirrorVerdict.Stop(unknownEpoch(at) + " Its epoch before that one is "
                             + data.divergingEpoch().epoch() + " and ends at offset " + end + ".");
         }
         if (data.preferredReadReplica() >= 0) {
-            return new Verdict.Wait("The source sends readers to a follower, but only a leader can be copied.");
+            return new MirrorVerdict.Wait("The source sends readers to a follower, but only a leader can be copied.");
         }
         var records =
                 data.records() == null ? ByteBuffer.allocate(0) : data.records().buffer();
@@ -102,7 +103,7 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
     }
 
     /** The batches before a bad one are stored. The next Fetch then begins with the bad one. */
-    private Verdict judgeBatches(Position at, ByteBuffer records, long highWatermark) {
+    private MirrorVerdict judgeBatches(Position at, ByteBuffer records, long highWatermark) {
         var batch = new RecordBatch();
         int end = records.position();
         long firstOffset = NONE;
@@ -133,7 +134,8 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
             end += batch.sizeBytes();
         }
         var batches = records.slice(records.position(), end - records.position());
-        return new Verdict.Append(batches, restartOffset(at, firstOffset, highWatermark), lastEpoch, lastTimestampMs);
+        return new MirrorVerdict.Append(
+                batches, restartOffset(at, firstOffset, highWatermark), lastEpoch, lastTimestampMs);
     }
 
     /**
@@ -148,21 +150,21 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
         return start == at.logEnd ? NONE : start;
     }
 
-    private Verdict checkFormat(ByteBuffer records, int position, long offset) {
+    private MirrorVerdict checkFormat(ByteBuffer records, int position, long offset) {
         byte magic = records.get(position + MAGIC_AT);
         if (magic == 0 || magic == 1) {
-            return new Verdict.Stop("The source has records of the old message format v" + magic + " in " + name
+            return new MirrorVerdict.Stop("The source has records of the old message format v" + magic + " in " + name
                     + " at offset " + offset + ", which cannot be stored. Copy the topic again with --from-offset, and"
                     + " begin after them. \"barnabas assess\" says where they end.");
         }
         if (magic != RecordBatch.MAGIC
                 || RecordBatch.statedSizeBytes(records, position) < RecordBatch.HEADER_SIZE_BYTES) {
-            return new Verdict.Wait("The source sends a damaged batch at offset " + offset + ".");
+            return new MirrorVerdict.Wait("The source sends a damaged batch at offset " + offset + ".");
         }
         return null;
     }
 
-    private Verdict check(RecordBatch batch, long nextOffset, int highestEpoch) {
+    private MirrorVerdict check(RecordBatch batch, long nextOffset, int highestEpoch) {
         int epoch = batch.partitionLeaderEpoch();
         if (batch.baseOffset() < nextOffset || batch.lastOffset() < batch.baseOffset()) {
             return stopAt(
@@ -186,8 +188,8 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
         return null;
     }
 
-    private Verdict stopAt(RecordBatch batch, String flaw) {
-        return new Verdict.Stop(
+    private MirrorVerdict stopAt(RecordBatch batch, String flaw) {
+        return new MirrorVerdict.Stop(
                 "The source's batch of " + name + " at offset " + batch.baseOffset() + " " + flaw + ".");
     }
 
@@ -196,18 +198,18 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
      *
      * @param refusals how often the source has given this error since the last success
      */
-    Verdict judgeRange(Position at, long sourceStart, long sourceEnd, int refusals) {
+    MirrorVerdict judgeRange(Position at, long sourceStart, long sourceEnd, int refusals) {
         if (sourceEnd < at.offset) {
             return at.offset > at.logEnd
-                    ? new Verdict.Stop("The copy of " + name + " should begin at offset " + at.offset
+                    ? new MirrorVerdict.Stop("The copy of " + name + " should begin at offset " + at.offset
                             + ", but the source ends at offset " + sourceEnd + ".")
                     : lost(sourceEnd, at.offset);
         }
         if (sourceStart > at.offset || (sourceStart == at.offset && at.epoch != NONE)) {
-            return new Verdict.Jump(sourceStart);
+            return new MirrorVerdict.Jump(sourceStart);
         }
         return at.epoch != NONE && refusals >= REFUSALS_TO_STOP
-                ? new Verdict.Stop(unknownEpoch(at))
+                ? new MirrorVerdict.Stop(unknownEpoch(at))
                 : refused(ErrorCode.OFFSET_OUT_OF_RANGE);
     }
 
@@ -225,8 +227,8 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
                 && data.highWatermark() > at.offset;
     }
 
-    private Verdict lost(long from, long to) {
-        return new Verdict.Stop("The source has lost the records of " + name + " from offset " + from + " to "
+    private MirrorVerdict lost(long from, long to) {
+        return new MirrorVerdict.Stop("The source has lost the records of " + name + " from offset " + from + " to "
                 + (to - 1) + ", probably in an unclean election. This cluster keeps them, and may have the only copy.");
     }
 
@@ -235,8 +237,8 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
                 + (at.offset - 1) + ". This cluster keeps them, and may have the only copy.";
     }
 
-    private static Verdict refused(ErrorCode error) {
-        return new Verdict.Wait(
+    private static MirrorVerdict refused(ErrorCode error) {
+        return new MirrorVerdict.Wait(
                 error == ErrorCode.TOPIC_AUTHORIZATION_FAILED
                         ? "The source does not allow this broker to read the topic."
                         : "The source answers " + error + ".");

@@ -12,13 +12,13 @@ import org.slf4j.LoggerFactory;
 
 /** Stores what the source has sent for a partition, on its worker. The records stay in the buffer of the response. */
 final class MirrorWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorManager.class);
 
-    private final Mailbox mailbox;
+    private final MirrorMailbox mailbox;
     private final Clock clock;
     private final AtomicLong copiedBytes;
 
-    MirrorWriter(Mailbox mailbox, Clock clock, AtomicLong copiedBytes) {
+    MirrorWriter(MirrorMailbox mailbox, Clock clock, AtomicLong copiedBytes) {
         this.mailbox = mailbox;
         this.clock = clock;
         this.copiedBytes = copiedBytes;
@@ -30,7 +30,7 @@ final class MirrorWriter {
      * @param asked the position in the request
      * @param done called once, in the mailbox, when nothing refers to the records any more. An Append has been carried out
      */
-    void take(MirrorCopy copy, Position asked, PartitionData data, Consumer<Verdict> done) {
+    void take(MirrorCopy copy, Position asked, PartitionData data, Consumer<MirrorVerdict> done) {
         new Write(copy, asked, data, done).begin();
     }
 
@@ -38,10 +38,10 @@ final class MirrorWriter {
         private final MirrorCopy copy;
         private final Position asked;
         private final PartitionData data;
-        private final Consumer<Verdict> done;
+        private final Consumer<MirrorVerdict> done;
         private final AtomicBoolean finished = new AtomicBoolean();
 
-        Write(MirrorCopy copy, Position asked, PartitionData data, Consumer<Verdict> done) {
+        Write(MirrorCopy copy, Position asked, PartitionData data, Consumer<MirrorVerdict> done) {
             this.copy = copy;
             this.asked = asked;
             this.data = data;
@@ -72,7 +72,7 @@ final class MirrorWriter {
                 return;
             }
             var verdict = copy.rules.judge(at, data);
-            if (!(verdict instanceof Verdict.Append append)) {
+            if (!(verdict instanceof MirrorVerdict.Append append)) {
                 finish(verdict);
             } else if (append.restartAt() == MirrorRules.NONE) {
                 append(append);
@@ -102,7 +102,7 @@ final class MirrorWriter {
             }
         }
 
-        private void append(Verdict.Append append) {
+        private void append(MirrorVerdict.Append append) {
             int sizeBytes = append.batches().remaining();
             if (sizeBytes == 0) {
                 stored(append);
@@ -123,7 +123,7 @@ final class MirrorWriter {
             });
         }
 
-        private void stored(Verdict.Append append) {
+        private void stored(MirrorVerdict.Append append) {
             long start = Math.max(data.logStartOffset(), copy.fromOffset);
             if (start > copy.partition.log().view().logStartOffset()) {
                 onWorker(() -> {
@@ -136,13 +136,13 @@ final class MirrorWriter {
         }
 
         private void refuse(String reason) {
-            finish(new Verdict.Wait("The records cannot be stored: " + reason));
+            finish(new MirrorVerdict.Wait("The records cannot be stored: " + reason));
         }
 
-        private void finish(Verdict verdict) {
+        private void finish(MirrorVerdict verdict) {
             if (finished.compareAndSet(false, true)) {
                 mailbox.post(() -> {
-                    if (verdict instanceof Verdict.Append) {
+                    if (verdict instanceof MirrorVerdict.Append) {
                         copy.heard(data.highWatermark(), clock.nowMs());
                     }
                     done.accept(verdict);

@@ -36,12 +36,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connections to the source, its metadata, and whether it can be reached. Its brokers are asked in turn, so that one
- * with old metadata cannot mislead this broker for long. Used in the {@link Mailbox}, unless a method says otherwise.
+ * with old metadata cannot mislead this broker for long. Used in the {@link MirrorMailbox}, unless a method says otherwise.
  */
 final class SourceCluster {
     static final long ANSWER_MS = 10_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorManager.class);
     private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 1_000);
     private static final long QUIET_PAUSE_MS = 5_000;
     /** The first version that lets the source compare our last epoch with its log. */
@@ -52,7 +52,7 @@ final class SourceCluster {
     private final String clusterId;
     private final List<HostPort> bootstraps;
     private final Peers peers;
-    private final Mailbox mailbox;
+    private final MirrorMailbox mailbox;
     private final Supplier<Collection<String>> wantedTopics;
     private final IntConsumer refreshed;
 
@@ -77,7 +77,7 @@ final class SourceCluster {
     SourceCluster(
             MirrorSource source,
             Function<IntFunction<HostPort>, Peers> connector,
-            Mailbox mailbox,
+            MirrorMailbox mailbox,
             Supplier<Collection<String>> wantedTopics,
             IntConsumer refreshed) {
         this.clusterId = source.clusterId();
@@ -127,10 +127,11 @@ final class SourceCluster {
     }
 
     /** What the newest metadata says about a partition: FetchFrom, Wait or Stop. */
-    Verdict locate(MirrorCopy copy) {
+    MirrorVerdict locate(MirrorCopy copy) {
         var topic = topics.get(copy.name().topic());
         if (topic == null) {
-            return new Verdict.Wait(Objects.requireNonNullElse(contact.problem, "The source has not answered yet."));
+            return new MirrorVerdict.Wait(
+                    Objects.requireNonNullElse(contact.problem, "The source has not answered yet."));
         }
         // The log of a topic that has moved has the epochs of this cluster.
         int copiedEpoch = copy.wantsRecords() ? copy.highestEpoch() : MirrorRules.NONE;

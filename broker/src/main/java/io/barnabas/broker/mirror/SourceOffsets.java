@@ -21,7 +21,7 @@ import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.storage.runtime.Clock;
 
-/** Asks the source where its logs begin and end. Used in the {@link Mailbox}. */
+/** Asks the source where its logs begin and end. Used in the {@link MirrorMailbox}. */
 final class SourceOffsets {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
@@ -30,21 +30,21 @@ final class SourceOffsets {
     private static final int DEBUGGING_CONSUMER = -2;
 
     private final SourceCluster source;
-    private final Mailbox mailbox;
+    private final MirrorMailbox mailbox;
     private final Clock clock;
     /** The brokers whose high watermarks are on their way. */
     private final Set<Integer> watched = new HashSet<>();
 
     private record Question(MirrorCopy copy, int sourceEpoch) {}
 
-    SourceOffsets(SourceCluster source, Mailbox mailbox, Clock clock) {
+    SourceOffsets(SourceCluster source, MirrorMailbox mailbox, Clock clock) {
         this.source = source;
         this.mailbox = mailbox;
         this.clock = clock;
     }
 
     /** Finds out why this leader has answered OFFSET_OUT_OF_RANGE. */
-    void explainRefusal(MirrorCopy copy, Verdict.FetchFrom leader, Consumer<Verdict> done) {
+    void explainRefusal(MirrorCopy copy, MirrorVerdict.FetchFrom leader, Consumer<MirrorVerdict> done) {
         var at = copy.position();
         int refusals = ++copy.refusals;
         var question = List.of(new Question(copy, leader.leaderEpoch()));
@@ -55,8 +55,8 @@ final class SourceOffsets {
                 ends,
                 (start, end) -> start.containsKey(name) && end.containsKey(name)
                         ? copy.rules.judgeRange(at, start.get(name), end.get(name), refusals)
-                        : new Verdict.Wait("The source does not tell where its log begins and ends."));
-        mailbox.await(verdict, done, reason -> done.accept(new Verdict.Wait(reason)));
+                        : new MirrorVerdict.Wait("The source does not tell where its log begins and ends."));
+        mailbox.await(verdict, done, reason -> done.accept(new MirrorVerdict.Wait(reason)));
     }
 
     /**
@@ -66,7 +66,7 @@ final class SourceOffsets {
     void watchEnds(Collection<MirrorCopy> copies) {
         var byBroker = new TreeMap<Integer, List<Question>>();
         for (var copy : copies) {
-            if (source.locate(copy) instanceof Verdict.FetchFrom leader && !watched.contains(leader.brokerId())) {
+            if (source.locate(copy) instanceof MirrorVerdict.FetchFrom leader && !watched.contains(leader.brokerId())) {
                 byBroker.computeIfAbsent(leader.brokerId(), broker -> new ArrayList<>())
                         .add(new Question(copy, leader.leaderEpoch()));
             }

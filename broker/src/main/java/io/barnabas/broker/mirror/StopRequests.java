@@ -6,13 +6,13 @@ import java.util.Set;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.StopMirrorRequest;
 
-/** Asks the controller to stop topics, one request for each at a time. Used in the {@link Mailbox}. */
+/** Asks the controller to stop topics, one request for each at a time. Used in the {@link MirrorMailbox}. */
 final class StopRequests {
     private final MirrorContext context;
-    private final Mailbox mailbox;
+    private final MirrorMailbox mailbox;
     private final Set<Uuid> underWay = new HashSet<>();
 
-    StopRequests(MirrorContext context, Mailbox mailbox) {
+    StopRequests(MirrorContext context, MirrorMailbox mailbox) {
         this.context = context;
         this.mailbox = mailbox;
     }

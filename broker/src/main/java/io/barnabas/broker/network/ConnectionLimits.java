@@ -5,6 +5,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.network.admission.ConnectionCount;
+import io.barnabas.broker.network.admission.DescriptorSlots;
+import io.barnabas.broker.network.admission.ListenerRole;
+import io.barnabas.broker.network.admission.PreAuthConnections;
+import io.barnabas.broker.network.memory.RequestMemory;
 import io.barnabas.broker.pool.PoolSizes;
 import io.netty.util.internal.PlatformDependent;
 
@@ -27,7 +32,7 @@ public final class ConnectionLimits {
     private final ConnectionMemory ofNodes;
     private final ConnectionLimits controller;
     /** By listener, so that a flood on one leaves the others alone. */
-    private final Map<String, Strangers> strangers = new ConcurrentHashMap<>();
+    private final Map<String, PreAuthConnections> strangers = new ConcurrentHashMap<>();
 
     private final int mostStrangers;
     private final IntFunction<NodeMemory.AllocatorSize> allocatorSizes;
@@ -55,7 +60,7 @@ public final class ConnectionLimits {
         mostStrangers =
                 (int) Math.max(LEAST_STRANGERS, Math.min(MOST_STRANGERS, directBytes / DIRECT_BYTES_PER_STRANGER));
         closings = new ClosingLog(nanoTime);
-        count = new ConnectionCount(maxConnections, new Slots());
+        count = new ConnectionCount(maxConnections, new DescriptorSlots());
         var memory = NodeMemory.divide(directBytes, requestMaxBytes, closings, nanoTime);
         allocatorSizes = threads -> NodeMemory.allocator(directBytes, requestMaxBytes, threads);
         ofClients = memory.clients();
@@ -108,7 +113,7 @@ public final class ConnectionLimits {
     /** Connections open now, including those to the controller listeners. */
     public int connectionCount() {
         return count.open()
-                + strangers.values().stream().mapToInt(Strangers::size).sum()
+                + strangers.values().stream().mapToInt(PreAuthConnections::size).sum()
                 + (controller == this ? 0 : controller.connectionCount());
     }
 
@@ -141,9 +146,9 @@ public final class ConnectionLimits {
     }
 
     /** The connections of a listener with TLS or SASL that have not logged in yet. */
-    Strangers strangers(String listenerName, int maxFrameBytes) {
+    PreAuthConnections strangers(String listenerName, int maxFrameBytes) {
         return strangers.computeIfAbsent(
-                listenerName, name -> new Strangers(mostStrangers, maxFrameBytes, count.descriptors()));
+                listenerName, name -> new PreAuthConnections(mostStrangers, maxFrameBytes, count.descriptors()));
     }
 
     ConnectionMemory ofClients() {

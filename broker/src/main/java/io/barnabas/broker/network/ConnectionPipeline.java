@@ -2,6 +2,11 @@ package io.barnabas.broker.network;
 
 import java.util.concurrent.Executor;
 
+import io.barnabas.broker.network.admission.AddressGate;
+import io.barnabas.broker.network.admission.ConnectionAdmission;
+import io.barnabas.broker.network.admission.LoginQueue;
+import io.barnabas.broker.network.admission.PreAuthHandler;
+import io.barnabas.broker.network.socket.TcpCork;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -18,7 +23,7 @@ import io.netty.channel.Channel;
 record ConnectionPipeline(
         NetworkSettings settings,
         ConnectionLimits limits,
-        Guards guards,
+        ListenerGuards guards,
         RequestQueue requests,
         HandlerRegistry registry,
         FailureLog failures,
@@ -41,10 +46,10 @@ record ConnectionPipeline(
                 gate == null ? responses::takesMore : () -> gate.takesMore() && responses.takesMore(),
                 closings);
         var role = limits.roleOf(connection.listenerName());
-        var admission = new Admission(limits.count(), connection, role, secured != null, closings, () -> {
+        var admission = new ConnectionAdmission(limits.count(), connection, role, secured != null, closings, () -> {
             frames.use(limits.ofNodes().frames());
             responses.use(limits.ofNodes());
-            Cork.addTo(channel);
+            TcpCork.addTo(channel);
         });
         responses.source(frames);
         frames.ownedBy(connection);
@@ -59,7 +64,7 @@ record ConnectionPipeline(
         }
         var stranger = secured == null
                 ? null
-                : new Stranger(
+                : new PreAuthHandler(
                         limits.strangers(connection.listenerName(), secured.maxFrameBytes()),
                         secured,
                         connection.clientAddress(),

@@ -3,6 +3,8 @@ package io.barnabas.broker.network;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.network.memory.MessageMemory;
+import io.barnabas.broker.network.memory.StalledRequestException;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
@@ -35,7 +37,7 @@ final class Exchange {
     ApiMessage response;
 
     /** Null while the node has no quotas. */
-    Charge charge;
+    RequestQuotaUsage charge;
 
     /** Its place in the {@link RequestQueue}; null if it never had one. */
     Runnable queued;

@@ -7,6 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
+import io.barnabas.broker.network.admission.ClosingReports;
+import io.barnabas.broker.network.memory.FrameReservation;
+import io.barnabas.broker.network.memory.MemoryPool;
+import io.barnabas.broker.network.memory.RequestMemory;
 import io.barnabas.broker.request.Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
@@ -24,8 +28,7 @@ import io.netty.channel.ChannelPromise;
  * here, and nothing more is read. The connection is closed if the size is negative or above a limit, or if its frame
  * hardly advances while others wait for the memory.
  *
- * <p>A client that has not logged in takes none of the shared memory. Its frame grows as the bytes arrive, and {@link
- * Strangers} limits those.
+ * <p>A client that has not logged in takes none of the shared memory. Its frame grows as the bytes arrive, and {@code PreAuthConnections} limits those.
  */
 public final class FrameDecoder extends ChannelDuplexHandler {
     static final String MORE_MEMORY = "Raise -Xmx in KAFKA_HEAP_OPTS, or -XX:MaxDirectMemorySize where that is set,";
@@ -44,7 +47,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     private RequestMemory memory;
     /** Null on a connection to another node. */
     private Connection client;
-    /** The part of {@link #waiting} that {@link UnreadBuffers} counts. */
+    /** The part of {@link #waiting} that {@code UnreadBuffers} counts. */
     private long unreadBytes;
 
     private ChannelHandlerContext context;
@@ -57,9 +60,9 @@ public final class FrameDecoder extends ChannelDuplexHandler {
     /** Null until there is memory for it. */
     private ByteBuf gathered;
 
-    private Reservation beginning = Reservation.NONE;
+    private FrameReservation beginning = FrameReservation.NONE;
     /** The memory for the whole frame, which may not be granted yet; null if it was not asked for. */
-    private Reservation whole;
+    private FrameReservation whole;
     /** Size of the last frame that was gathered; the next one probably has a similar size. */
     private int sentBytes;
 
@@ -237,7 +240,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         } else if (size < 0 || size > maxSizeBytes) {
             refuse(closings.explainSize(size, maxSizeBytes));
         } else if (in.readableBytes() >= size) {
-            context.fireChannelRead(new Frame(in.readRetainedSlice(size), Reservation.NONE));
+            context.fireChannelRead(new Frame(in.readRetainedSlice(size), FrameReservation.NONE));
         } else if (size > memory.maxFrameBytes()) {
             refuse("its message has " + size + " bytes, but this node has memory for at most " + memory.maxFrameBytes()
                     + " in one message. " + MORE_MEMORY + " to three times the size of the message");
@@ -253,7 +256,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
             return true;
         }
         if (ofStranger != null) {
-            whole = Reservation.NONE;
+            whole = FrameReservation.NONE;
             allocate((int)
                     Math.min(frameBytes, gathered == null ? MemoryPool.UNCOUNTED_BYTES : 2L * gathered.capacity()));
             return true;
@@ -269,7 +272,7 @@ public final class FrameDecoder extends ChannelDuplexHandler {
         if (whole == null) {
             var principal = client == null ? "" : client.principal().text();
             whole = frameBytes <= MemoryPool.UNCOUNTED_BYTES
-                    ? Reservation.NONE
+                    ? FrameReservation.NONE
                     : memory.whole(principal, frameBytes, this::granted);
         }
         // The rest of a frame that is complete when the client disconnects takes its memory already.

@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
+import io.barnabas.broker.network.socket.GatheredRegion;
+import io.barnabas.broker.network.socket.LeasedRegion;
+import io.barnabas.broker.network.socket.TlsWrites;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RequestHeader;

@@ -3,6 +3,7 @@ package io.barnabas.broker.network;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import io.barnabas.broker.network.memory.MemoryPool;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;

@@ -8,8 +8,11 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.barnabas.broker.job.Job;
-import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.job.IoJob;
+import io.barnabas.broker.job.IoJobExecutor;
+import io.barnabas.broker.network.loop.IoLoop;
+import io.barnabas.broker.network.loop.IoThread;
+import io.barnabas.broker.network.loop.StallWatch;
 import io.barnabas.protocol.NativeLibraries;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -34,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * The threads {@code io-n} of a broker, and {@code controller-io-n} of a controller. Each runs its connections and
  * the jobs that they cause. They use native epoll where the platform has it, otherwise NIO.
  */
-public final class IoThreads implements Jobs, AutoCloseable {
+public final class IoThreads implements IoJobExecutor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IoThreads.class);
 
     private final MultiThreadIoEventLoopGroup group;
@@ -93,7 +96,7 @@ public final class IoThreads implements Jobs, AutoCloseable {
 
     /** Only a thread of this group runs the job itself. That of a controller must be free for votes and heartbeats. */
     @Override
-    public void execute(Job job) {
+    public void execute(IoJob job) {
         if (Thread.currentThread() instanceof IoThread io && io.loop().parent() == group) {
             io.loop().add(job);
         } else {

@@ -5,12 +5,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.network.admission.ConnectionAdmission;
+import io.barnabas.broker.network.admission.PreAuthHandler;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.HandlerRegistry;
-import io.barnabas.broker.security.sasl.Login;
-import io.barnabas.broker.security.sasl.Reply;
+import io.barnabas.broker.security.sasl.SaslAuthenticator;
+import io.barnabas.broker.security.sasl.SaslReply;
+import io.barnabas.broker.security.sasl.SaslSession;
 import io.barnabas.broker.security.sasl.SecuredListener;
-import io.barnabas.broker.security.sasl.Session;
 import io.barnabas.protocol.message.ApiKey;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -23,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes on the frames of a connection only while it has a SASL session. All others go to a {@link Login}, one at a
+ * Passes on the frames of a connection only while it has a SASL session. All others go to a {@link SaslAuthenticator}, one at a
  * time: the next frame is not even decoded before the last one is answered. Used on the connection's thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for a write or a close.
@@ -38,13 +40,13 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
     private final ClosingLog closings;
     private final ResponseSequencer responses;
     private FrameDecoder frames;
-    private Stranger stranger;
-    private Admission admission;
+    private PreAuthHandler stranger;
+    private ConnectionAdmission admission;
     private ChannelHandlerContext context;
     /** Null unless the client is logging in, for the first time or again. */
-    private Login login;
+    private SaslAuthenticator login;
     /** Null until the first login has succeeded. */
-    private Session session;
+    private SaslSession session;
     /** Whether a frame is not answered yet. After a failure, this stays true. */
     private boolean busy;
 
@@ -68,7 +70,7 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
     }
 
     /** Names the handlers in front of this one, which treat a connection differently after its login. */
-    void behind(Admission admission, Stranger stranger, FrameDecoder frames) {
+    void behind(ConnectionAdmission admission, PreAuthHandler stranger, FrameDecoder frames) {
         this.admission = admission;
         this.stranger = stranger;
         this.frames = frames;
@@ -135,17 +137,17 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
         var bytes = sizeBytes > listener.maxFrameBytes() ? null : ByteBufUtil.getBytes(frame.bytes());
         frame.release();
         if (bytes == null) {
-            act(new Reply.Violation(explainSize(sizeBytes)));
+            act(new SaslReply.Violation(explainSize(sizeBytes)));
             return;
         }
-        var current = login == null ? new Login(listener, registry, connection, session) : login;
+        var current = login == null ? new SaslAuthenticator(listener, registry, connection, session) : login;
         login = current;
         // Responses keep the order of the requests, also when a client logs in again.
         responses.whenAnswered(() -> loginThread.execute(() -> ask(current, bytes)));
     }
 
     /** Runs on the thread for logins. */
-    private void ask(Login current, byte[] frame) {
+    private void ask(SaslAuthenticator current, byte[] frame) {
         var reply = replyOf(current, frame);
         try {
             context.executor().execute(() -> act(reply));
@@ -154,22 +156,23 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static Reply replyOf(Login current, byte[] frame) {
+    private static SaslReply replyOf(SaslAuthenticator current, byte[] frame) {
         try {
             return current.accept(frame);
         } catch (RuntimeException | Error e) {
             LOG.debug("A login failed unexpectedly", e);
-            return new Reply.Violation("its login failed with " + e.getClass().getName());
+            return new SaslReply.Violation(
+                    "its login failed with " + e.getClass().getName());
         }
     }
 
-    private void act(Reply reply) {
-        if (!(reply instanceof Reply.More) || !context.channel().isActive()) {
+    private void act(SaslReply reply) {
+        if (!(reply instanceof SaslReply.More) || !context.channel().isActive()) {
             endLogin();
         }
-        if (reply instanceof Reply.Refused refused) {
+        if (reply instanceof SaslReply.Refused refused) {
             refuse(refused);
-        } else if (reply instanceof Reply.Violation violation) {
+        } else if (reply instanceof SaslReply.Violation violation) {
             closings.closing(context.channel().remoteAddress(), violation.reason());
             closeAfter(null);
         } else if (context.channel().isActive()) {
@@ -177,9 +180,9 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void goOn(Reply reply) {
+    private void goOn(SaslReply reply) {
         try {
-            if (reply instanceof Reply.Accepted accepted && !open(accepted.session())) {
+            if (reply instanceof SaslReply.Accepted accepted && !open(accepted.session())) {
                 return;
             }
         } catch (RuntimeException e) {
@@ -194,7 +197,7 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns false if the connection is closed instead, because of a limit. */
-    private boolean open(Session next) {
+    private boolean open(SaslSession next) {
         var ended = login;
         boolean isFirst = session == null;
         login = null;
@@ -210,7 +213,7 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
         return stranger.loggedIn() && ended.welcome().map(admission::admits).orElse(true);
     }
 
-    private void refuse(Reply.Refused refused) {
+    private void refuse(SaslReply.Refused refused) {
         (session == null ? listener.counts().failed() : listener.counts().failedAgain()).increment();
         closings.failedLogin(context.channel().remoteAddress(), session != null, refused.reason());
         if (context.channel().isActive()) {

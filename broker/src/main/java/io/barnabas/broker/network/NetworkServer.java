@@ -8,6 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.barnabas.broker.network.admission.LoginQueue;
+import io.barnabas.broker.network.socket.GatheredRegion;
+import io.barnabas.broker.network.socket.PeerSockets;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -37,14 +40,14 @@ public final class NetworkServer implements AutoCloseable {
     private final IoThreads threads;
     private final NetworkSettings settings;
     private final ConnectionLimits limits;
-    private final Guards guards;
+    private final ListenerGuards guards;
     private final AtomicLong connectionIds = new AtomicLong();
     private final List<Channel> listening = new ArrayList<>();
     private volatile ConnectionPipeline pipeline;
     private final ChannelGroup open;
 
     /** @param threads read and write the connections; closed by the caller, after this object */
-    public NetworkServer(IoThreads threads, NetworkSettings settings, ConnectionLimits limits, Guards guards) {
+    public NetworkServer(IoThreads threads, NetworkSettings settings, ConnectionLimits limits, ListenerGuards guards) {
         this.threads = threads;
         this.settings = settings;
         this.limits = limits;

@@ -2,6 +2,10 @@ package io.barnabas.broker.network;
 
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.network.memory.MemoryPool;
+import io.barnabas.broker.network.memory.MessageMemory;
+import io.barnabas.broker.network.memory.RequestMemory;
+import io.barnabas.broker.network.memory.UnreadBuffers;
 import io.barnabas.broker.pool.PoolShares;
 import io.barnabas.broker.pool.PoolSizes;
 import io.netty.buffer.PooledByteBufAllocator;

@@ -2,6 +2,7 @@ package io.barnabas.broker.network;
 
 import java.nio.ByteBuffer;
 
+import io.barnabas.broker.network.admission.ConnectionAdmission;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -30,10 +31,11 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
 
     private final HandlerRegistry registry;
     private final Connection connection;
-    private final Admission admission;
+    private final ConnectionAdmission admission;
     private final ClosingLog closings;
 
-    RequestDecoder(HandlerRegistry registry, Connection connection, Admission admission, ClosingLog closings) {
+    RequestDecoder(
+            HandlerRegistry registry, Connection connection, ConnectionAdmission admission, ClosingLog closings) {
         this.admission = admission;
         this.registry = registry;
         this.connection = connection;

@@ -7,7 +7,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.job.CompletableFutures;
-import io.barnabas.broker.quota.Quotas;
+import io.barnabas.broker.network.memory.AppendBacklog;
+import io.barnabas.broker.network.memory.MemoryPool;
+import io.barnabas.broker.network.memory.MessageMemory;
+import io.barnabas.broker.network.memory.StalledRequestException;
+import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
@@ -28,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * a connection are handled one after the other. Only appends may overlap, unless the {@link AppendBacklog} is full.
  * The next request waits, and nothing more is
  * read, while too many appends or too many of their bytes are in progress, or while the client does not read its
- * responses, or while the {@link Throttle} pauses it. Everything runs on the connection's thread, except the requests that {@link RequestThreads} takes. All
+ * responses, or while the {@link ConnectionThrottle} pauses it. Everything runs on the connection's thread, except the requests that {@link RequestThreads} takes. All
  * responses that are ready in one turn of that thread are sent with one flush.
  */
 final class ResponseSequencer extends ChannelInboundHandlerAdapter {
@@ -43,7 +47,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private final Runnable whenEvicted = this::evict;
     private final ClosingLog closings;
     private final LongSupplier nanoTime;
-    private final Quotas quotas;
+    private final QuotaManager quotas;
     private final ArrayDeque<Exchange> unanswered = new ArrayDeque<>(4);
     private MessageMemory messages;
     private AppendBacklog backlog;
@@ -53,7 +57,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private Exchange waiting;
     private Runnable whenAnswered;
     /** Null until a request has arrived while the node had quotas. */
-    private Throttle throttle;
+    private ConnectionThrottle throttle;
 
     private boolean isNode;
     private long unansweredBytes;
@@ -69,7 +73,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             RequestCounts counts,
             RequestQueue requests,
             ConnectionLimits limits,
-            Quotas quotas,
+            QuotaManager quotas,
             Channel channel,
             Connection connection) {
         this.failures = failures;
@@ -126,7 +130,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         var next = new Exchange((Request) message, messages, whenEvicted, nanoTime.getAsLong());
         var meter = quotas.clients();
         if (meter != null && throttle == null) {
-            throttle = new Throttle(
+            throttle = new ConnectionThrottle(
                     meter, context.channel(), isNode, this::blocksMemory, this::resume, closings, nanoTime);
         }
         if (!context.channel().isActive()) {

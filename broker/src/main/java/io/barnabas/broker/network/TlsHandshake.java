@@ -12,11 +12,11 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 import io.barnabas.broker.config.SecurityProtocol;
-import io.barnabas.broker.config.TlsFailures;
+import io.barnabas.broker.config.ServerTlsFailures;
 import io.barnabas.broker.config.TlsListener.ClientCertificates;
 import io.barnabas.broker.config.TlsMaterial;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
-import io.barnabas.broker.request.Principal;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
@@ -73,7 +73,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private void fail(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof ClosedChannelException)) {
             closings.failedLogin(
-                    context.channel().remoteAddress(), "SSL handshake failed: " + TlsFailures.explain(cause));
+                    context.channel().remoteAddress(), "SSL handshake failed: " + ServerTlsFailures.explain(cause));
         }
         context.fireUserEventTriggered(new SslHandshakeCompletionEvent(cause));
     }
@@ -93,7 +93,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
                     .userOf(subject)
                     .orElseThrow(() ->
                             new SSLHandshakeException("no rule of ssl.principal.mapping.rules applies to " + subject));
-            connection.authenticatedAs(Principal.user(user, Principal.Proof.CREDENTIALS));
+            connection.authenticatedAs(ClientPrincipal.user(user, ClientPrincipal.Proof.CREDENTIALS));
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLHandshakeException;
 
 import io.barnabas.broker.config.TlsMaterial;
+import io.barnabas.broker.network.socket.TlsWrites;
 import io.barnabas.broker.network.tls.ListenerTls;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.request.Connection;

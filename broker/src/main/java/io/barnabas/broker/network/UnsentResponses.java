@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.network.socket.TlsWrites;
 import io.barnabas.broker.pool.EvictingPool;
 import io.barnabas.broker.request.Connection;
 import io.netty.channel.Channel;

@@ -24,8 +24,8 @@ import io.barnabas.storage.runtime.Clock;
  * One replica on this broker: its log, its leadership, and the requests that wait for it. Only {@link #worker()}
  * appends and changes the leadership. Any thread may read the leadership and the log's view.
  *
- * <p>The work is divided among roles: {@link Leading}, {@link Following} and {@link Mirroring} stage records,
- * {@link Writing} writes them, and {@link Swapping} replaces the log. This class holds what they share, and decides
+ * <p>The work is divided among roles: {@link LeaderReplica}, {@link FollowerReplica} and {@link MirrorReplica} stage records,
+ * {@link StagedAppends} writes them, and {@link FutureLogSwap} replaces the log. This class holds what they share, and decides
  * whose turn it is.
  */
 public final class Partition {
@@ -40,14 +40,14 @@ public final class Partition {
     /** Appends that are complete once they are written on this broker (acks=1). */
     private final PendingAppends unwritten = new PendingAppends(this);
 
-    private final Following following = new Following(this, unwritten);
-    private final Writing writing = new Writing(this);
-    private final Swapping swapping = new Swapping(this);
-    private final Leading leading;
+    private final FollowerReplica following = new FollowerReplica(this, unwritten);
+    private final StagedAppends writing = new StagedAppends(this);
+    private final FutureLogSwap swapping = new FutureLogSwap(this);
+    private final LeaderReplica leading;
     private final PageCacheGuess pageCache = new PageCacheGuess();
 
     /** Null until it is needed, because few partitions are copies. */
-    private volatile Mirroring mirroring;
+    private volatile MirrorReplica mirroring;
 
     private volatile Leadership leadership = Leadership.NONE;
     private volatile EpochLimit removalLimit = new EpochLimit(-1, RemovalLimit.UNKNOWN);
@@ -69,7 +69,7 @@ public final class Partition {
         this.clock = clock;
         this.replication = replication;
         this.minInsyncReplicas = minInsyncReplicas;
-        this.leading = new Leading(this, writing, unwritten, replication);
+        this.leading = new LeaderReplica(this, writing, unwritten, replication);
     }
 
     public TopicIdPartition id() {
@@ -93,7 +93,7 @@ public final class Partition {
         return log;
     }
 
-    /** Worker only, for {@link Swapping}. */
+    /** Worker only, for {@link FutureLogSwap}. */
     void replaceLog(PartitionLog next) {
         log = next;
     }
@@ -144,19 +144,19 @@ public final class Partition {
     }
 
     /** Makes the changes to the log that its leader demands, if that is another broker. */
-    public Following following() {
+    public FollowerReplica following() {
         return following;
     }
 
     /** Stores the records of another cluster, if this broker leads a copy. Any thread. */
-    public Mirroring mirroring() {
+    public MirrorReplica mirroring() {
         var known = mirroring;
         return known != null ? known : createMirroring();
     }
 
-    private synchronized Mirroring createMirroring() {
+    private synchronized MirrorReplica createMirroring() {
         if (mirroring == null) {
-            mirroring = new Mirroring(this, unwritten);
+            mirroring = new MirrorReplica(this, unwritten);
         }
         return mirroring;
     }
@@ -183,15 +183,15 @@ public final class Partition {
         return isOpen && end.epoch() >= 0 ? new EpochEndOffset(end.epoch(), Long.MAX_VALUE) : end;
     }
 
-    Leading leading() {
+    LeaderReplica leading() {
         return leading;
     }
 
-    Writing writing() {
+    StagedAppends writing() {
         return writing;
     }
 
-    Swapping swapping() {
+    FutureLogSwap swapping() {
         return swapping;
     }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.job.Job;
+import io.barnabas.broker.job.IoJob;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.storage.dir.LogDirectory;
 import io.barnabas.storage.store.GroupCommit;
@@ -43,7 +43,7 @@ public final class Worker implements Executor {
     /** Actions that may wait for a disk. They run once the drain is committed. */
     private final ArrayList<Runnable> last = new ArrayList<>(0);
 
-    private volatile Lane lane;
+    private volatile LogDirThreads lane;
     private volatile Thread owner;
     /** A moving average of the drains, without their wait for the journal. */
     private long expectedNanos;
@@ -51,7 +51,7 @@ public final class Worker implements Executor {
     /** When the current drain began to run, or to wait for a thread of the lane. */
     private volatile long beganNanos = NO_DRAIN;
 
-    Worker(TopicPartition name, Workers workers, Lane lane) {
+    Worker(TopicPartition name, Workers workers, LogDirThreads lane) {
         this.name = name;
         this.workers = workers;
         this.lane = lane;
@@ -224,7 +224,7 @@ public final class Worker implements Executor {
         return "the worker of " + name;
     }
 
-    private final class Drain implements Job {
+    private final class Drain implements IoJob {
         @Override
         public long expectedNanos() {
             return lane.isSlow() ? Long.MAX_VALUE : expectedNanos;

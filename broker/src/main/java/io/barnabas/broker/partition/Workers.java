@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.TopicPartition;
@@ -21,12 +21,12 @@ import io.barnabas.storage.store.LogStore;
 
 /** One worker for each partition, and the threads that run them. Any thread. */
 public final class Workers {
-    private final Jobs jobs;
+    private final IoJobExecutor jobs;
     private final Clock clock;
-    private final Settling settling;
-    private final Map<LogDirectory, Lane> lanes = new HashMap<>();
+    private final MetadataBarrier settling;
+    private final Map<LogDirectory, LogDirThreads> lanes = new HashMap<>();
     /** For workers that have no log yet. */
-    private final Lane withoutLog;
+    private final LogDirThreads withoutLog;
 
     /**
      * A worker lasts as long as anything can post to it. So the late tasks of a deleted replica never run beside those
@@ -38,17 +38,22 @@ public final class Workers {
 
     /** @param pools creates threads that may wait for a disk, with this name */
     public Workers(
-            LogStore logs, Jobs jobs, Function<String, Executor> pools, Timer timer, Clock clock, Telemetry telemetry) {
+            LogStore logs,
+            IoJobExecutor jobs,
+            Function<String, Executor> pools,
+            Timer timer,
+            Clock clock,
+            Telemetry telemetry) {
         this.jobs = jobs;
         this.clock = clock;
-        settling = new Settling(timer);
+        settling = new MetadataBarrier(timer);
         for (var directory : logs.directories()) {
             var writes = new SlowWrites(directory.toString(), clock, timer, telemetry);
-            lanes.put(directory, new Lane(pools.apply("disk-" + lanes.size()), writes, logs.newGroupCommit()));
+            lanes.put(directory, new LogDirThreads(pools.apply("disk-" + lanes.size()), writes, logs.newGroupCommit()));
         }
         // The metrics have real directories only.
         var ofAny = new SlowWrites("of a new replica", clock, timer, new Telemetry());
-        withoutLog = new Lane(pools.apply("new-logs"), ofAny, logs.newGroupCommit());
+        withoutLog = new LogDirThreads(pools.apply("new-logs"), ofAny, logs.newGroupCommit());
     }
 
     /** The worker that owns, or will own, this partition. */
@@ -86,7 +91,7 @@ public final class Workers {
         return settling.settled();
     }
 
-    Jobs jobs() {
+    IoJobExecutor jobs() {
         return jobs;
     }
 
@@ -94,7 +99,7 @@ public final class Workers {
         return clock.nanoTime();
     }
 
-    Lane laneOf(LogDirectory directory) {
+    LogDirThreads laneOf(LogDirectory directory) {
         return lanes.get(directory);
     }
 

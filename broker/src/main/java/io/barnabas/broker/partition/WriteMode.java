@@ -7,7 +7,7 @@ package io.barnabas.broker.partition;
 public enum WriteMode {
     /** Clients and coordinators. */
     WRITABLE(null),
-    /** Only {@link Mirroring}. The log has the leader epochs of the source, and none of this cluster. */
+    /** Only {@link MirrorReplica}. The log has the leader epochs of the source, and none of this cluster. */
     MIRRORED("is a read-only copy from another cluster. It can be changed after 'barnabas mirror cut-over' or"
             + " 'barnabas mirror detach'"),
     /** Only coordinators, so that open transactions can end. */

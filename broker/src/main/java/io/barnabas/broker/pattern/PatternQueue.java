@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.pool.FairQueue;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 
@@ -21,7 +21,7 @@ public final class PatternQueue {
     /** A request stays in the heap while its job waits, also if its client has disconnected. */
     private static final int MAX_WAITING_JOBS = 8;
 
-    private static final String ANONYMOUS = Principal.ANONYMOUS.text();
+    private static final String ANONYMOUS = ClientPrincipal.ANONYMOUS.text();
 
     private final Executor thread;
     private final LongSupplier nanoTime;

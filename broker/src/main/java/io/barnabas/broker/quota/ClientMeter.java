@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-import io.barnabas.broker.quota.Pots.Share;
+import io.barnabas.broker.quota.QuotaUsages.Share;
 import io.barnabas.broker.request.ClientQuotas;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
@@ -16,23 +16,23 @@ import io.barnabas.protocol.message.ApiKey;
 
 /**
  * Measures what clients use of their quotas on this node, and says how long they must pause. Methods that return a
- * {@link Pause} return null for none. Any thread.
+ * {@link ThrottleTime} return null for none. Any thread.
  */
 public final class ClientMeter implements ClientQuotas {
     private static final double PERCENT_PER_NANO = 100 / 1e9;
 
-    private final Map<QuotaType, Pots> pots = new EnumMap<>(QuotaType.class);
+    private final Map<QuotaType, QuotaUsages> pots = new EnumMap<>(QuotaType.class);
     private final Set<Runnable> paused = ConcurrentHashMap.newKeySet();
-    private final Windows windows;
+    private final QuotaWindows windows;
     private final LongSupplier nowMs;
     private final ThrottleReport report;
 
     /** @param nowMs a time that only moves forward */
-    ClientMeter(Windows windows, Windows ofMutations, Telemetry telemetry, LongSupplier nowMs) {
+    ClientMeter(QuotaWindows windows, QuotaWindows ofMutations, Telemetry telemetry, LongSupplier nowMs) {
         this.windows = windows;
         this.nowMs = nowMs;
         for (var type : QuotaType.values()) {
-            pots.put(type, new Pots(type, type == QuotaType.MUTATION ? ofMutations : windows, nowMs));
+            pots.put(type, new QuotaUsages(type, type == QuotaType.MUTATION ? ofMutations : windows, nowMs));
         }
         report = new ThrottleReport(telemetry, paused::size, nowMs);
     }
@@ -41,7 +41,7 @@ public final class ClientMeter implements ClientQuotas {
     boolean use(Map<QuotaEntity, Map<String, Double>> quotas) {
         pots.values().forEach(ofType -> ofType.use(quotas));
         paused.forEach(Runnable::run);
-        return pots.values().stream().anyMatch(Pots::hasRules);
+        return pots.values().stream().anyMatch(QuotaUsages::hasRules);
     }
 
     private Share share(QuotaType type, RequestContext context) {
@@ -50,13 +50,13 @@ public final class ClientMeter implements ClientQuotas {
     }
 
     /** Counts the bytes of a Produce request. */
-    public Pause produced(RequestContext context, int bytes) {
+    public ThrottleTime produced(RequestContext context, int bytes) {
         var share = share(QuotaType.PRODUCE, context);
         return share == null ? null : begin(share.pot().add(bytes, share.limit()), QuotaType.PRODUCE, context, share);
     }
 
     /** Counts the time for which a request has occupied threads. */
-    public Pause worked(RequestContext context, long nanos) {
+    public ThrottleTime worked(RequestContext context, long nanos) {
         var share = share(QuotaType.REQUEST, context);
         if (share == null) {
             return null;
@@ -67,7 +67,7 @@ public final class ClientMeter implements ClientQuotas {
     }
 
     /** The pause for a throttle time that a handler, or the controller, has put into a response. */
-    public Pause told(RequestContext context, int ms) {
+    public ThrottleTime told(RequestContext context, int ms) {
         if (ms <= 0) {
             return null;
         }
@@ -99,17 +99,17 @@ public final class ClientMeter implements ClientQuotas {
     }
 
     /** What is left of the pauses of those who share this client's quota. A new connection must wait for it. */
-    public Pause inherited(QuotaType type, RequestContext context) {
+    public ThrottleTime inherited(QuotaType type, RequestContext context) {
         var share = share(type, context);
         return share == null ? null : pause(share.pot().pauseLeftMs(share.limit()), type, context, share.limit());
     }
 
     /** Whether a pause is longer than the time over which its quota is measured. */
-    public boolean isLong(Pause pause) {
+    public boolean isLong(ThrottleTime pause) {
         return pause.ms() > pots.get(pause.type()).windows().allMs();
     }
 
-    private static Pause begin(long ms, QuotaType type, RequestContext context, Share share) {
+    private static ThrottleTime begin(long ms, QuotaType type, RequestContext context, Share share) {
         var pause = pause(ms, type, context, share.limit());
         if (pause != null) {
             share.pot().paused(pause.ms(), share.limit());
@@ -117,8 +117,10 @@ public final class ClientMeter implements ClientQuotas {
         return pause;
     }
 
-    private static Pause pause(long ms, QuotaType type, RequestContext context, double limit) {
-        return ms <= 0 ? null : new Pause(asInt(ms), type, context.principal().name(), context.clientId(), limit);
+    private static ThrottleTime pause(long ms, QuotaType type, RequestContext context, double limit) {
+        return ms <= 0
+                ? null
+                : new ThrottleTime(asInt(ms), type, context.principal().name(), context.clientId(), limit);
     }
 
     private static int asInt(long ms) {
@@ -126,12 +128,12 @@ public final class ClientMeter implements ClientQuotas {
     }
 
     /** Counts a throttled request in the metrics, and warns of a very long pause. */
-    public void throttled(Pause pause) {
+    public void throttled(ThrottleTime pause) {
         report.throttled(pause);
     }
 
     /** Whether the quota that caused a pause has been raised or removed. */
-    public boolean isLifted(Pause pause) {
+    public boolean isLifted(ThrottleTime pause) {
         return pots.get(pause.type()).limit(pause.user(), pause.clientId()) > pause.limit();
     }
 

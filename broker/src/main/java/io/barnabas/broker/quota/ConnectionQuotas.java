@@ -23,7 +23,7 @@ public final class ConnectionQuotas {
     static final int MAX_LINGERING = 64;
 
     private final Supplier<ConnectionRules> rules;
-    private final Windows windows;
+    private final QuotaWindows windows;
     private final Telemetry telemetry;
     private final LongSupplier nowMs;
     private final Map<InetAddress, Integer> ofAddresses = new HashMap<>();
@@ -45,7 +45,7 @@ public final class ConnectionQuotas {
         static final Verdict WELCOME = new Verdict(null, 0, false);
     }
 
-    ConnectionQuotas(Supplier<ConnectionRules> rules, Windows windows, Telemetry telemetry, LongSupplier nowMs) {
+    ConnectionQuotas(Supplier<ConnectionRules> rules, QuotaWindows windows, Telemetry telemetry, LongSupplier nowMs) {
         this.rules = rules;
         this.windows = windows;
         this.telemetry = telemetry;

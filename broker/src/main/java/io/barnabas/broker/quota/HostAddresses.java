@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.barnabas.broker.client.acl.Host;
+import io.barnabas.protocol.acl.ClientHost;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ final class HostAddresses {
     }
 
     static boolean isName(String host) {
-        return Host.parse(host).length == 0;
+        return ClientHost.parse(host).length == 0;
     }
 
     /** Never blocks; none for a name that has not been resolved yet. */
@@ -44,7 +44,7 @@ final class HostAddresses {
         try {
             return isName(host)
                     ? known.getOrDefault(host, List.of())
-                    : List.of(InetAddress.getByAddress(Host.parse(host)));
+                    : List.of(InetAddress.getByAddress(ClientHost.parse(host)));
         } catch (UnknownHostException e) {
             throw new IllegalStateException("An address has 4 or 16 bytes", e);
         }

@@ -4,10 +4,10 @@ import java.util.ArrayDeque;
 
 /** A rate over the recent samples. It gives the throttle times that Kafka gives. Not thread-safe. */
 final class SampledRate {
-    private final Windows windows;
+    private final QuotaWindows windows;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>(1);
 
-    SampledRate(Windows windows) {
+    SampledRate(QuotaWindows windows) {
         this.windows = windows;
     }
 

@@ -58,7 +58,7 @@ final class ThrottleReport {
         workedMicros.add(nanos / 1_000);
     }
 
-    void throttled(Pause pause) {
+    void throttled(ThrottleTime pause) {
         requests.get(pause.type()).increment();
         milliseconds.get(pause.type()).add(pause.ms());
         if (pause.ms() > LONG_PAUSE_MS && Double.isFinite(pause.limit()) && warnings.tryTake()) {
@@ -72,7 +72,7 @@ final class ThrottleReport {
     }
 
     /** Reports a response to a consumer that is over the quota even after any pause. */
-    void neverFits(Pause pause, int bytes) {
+    void neverFits(ThrottleTime pause, int bytes) {
         if (warnings.tryTake()) {
             LOG.warn(
                     "{} gets no records: the next response has {} bytes, which is more than {} allows in all quota"
@@ -85,11 +85,11 @@ final class ThrottleReport {
         }
     }
 
-    private static String client(Pause pause) {
+    private static String client(ThrottleTime pause) {
         return "The client " + printable(pause.clientId()) + " of the user " + printable(pause.user());
     }
 
-    private static String quota(Pause pause) {
+    private static String quota(ThrottleTime pause) {
         return pause.type().key() + "="
                 + BigDecimal.valueOf(pause.limit()).stripTrailingZeros().toPlainString();
     }

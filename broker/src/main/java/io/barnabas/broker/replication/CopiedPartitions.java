@@ -19,24 +19,25 @@ import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 final class CopiedPartitions {
     private final ReplicaFetchSettings settings;
     private final ReplicationThrottle throttle;
-    private final Consumer<Copy> awaitReady;
+    private final Consumer<FollowedPartition> awaitReady;
 
-    private final Map<TopicIdPartition, Copy> copies = new HashMap<>();
+    private final Map<TopicIdPartition, FollowedPartition> copies = new HashMap<>();
     /** Partitions whose state may have changed here since it was last told to the leader. */
     private final Set<TopicIdPartition> changed = new LinkedHashSet<>();
     /** Partitions for which the leader must hear from this broker often, see {@link #isSettled}. */
     private final Set<TopicIdPartition> unsettled = new HashSet<>();
     /** What the leader is asked for, by the last request or an earlier one of the session. */
-    private final Map<PartitionId, Copy> asked = new HashMap<>();
+    private final Map<PartitionId, FollowedPartition> asked = new HashMap<>();
 
     /** @param awaitReady gets a partition that was just paused because it is not ready, see {@link #isReady} */
-    CopiedPartitions(ReplicaFetchSettings settings, ReplicationThrottle throttle, Consumer<Copy> awaitReady) {
+    CopiedPartitions(
+            ReplicaFetchSettings settings, ReplicationThrottle throttle, Consumer<FollowedPartition> awaitReady) {
         this.settings = settings;
         this.throttle = throttle;
         this.awaitReady = awaitReady;
     }
 
-    void add(Copy copy) {
+    void add(FollowedPartition copy) {
         copies.put(copy.partition.id(), copy);
         changed.add(copy.partition.id());
     }
@@ -61,15 +62,15 @@ final class CopiedPartitions {
     }
 
     long maxLag() {
-        return copies.values().stream().mapToLong(Copy::lag).max().orElse(0);
+        return copies.values().stream().mapToLong(FollowedPartition::lag).max().orElse(0);
     }
 
-    boolean areAllAmong(Set<Copy> some) {
+    boolean areAllAmong(Set<FollowedPartition> some) {
         return some.containsAll(copies.values());
     }
 
     /** The copy for which the leader was asked; null if there is none. */
-    Copy askedAt(PartitionId place) {
+    FollowedPartition askedAt(PartitionId place) {
         return asked.get(place);
     }
 
@@ -131,12 +132,12 @@ final class CopiedPartitions {
      * for something that happens only when it sends a request: the leader lets it join the in-sync replicas, or tells it
      * a higher high watermark.
      */
-    private boolean isSettled(Copy copy) {
+    private boolean isSettled(FollowedPartition copy) {
         return copy.highWatermark >= copy.partition.log().view().logEndOffset()
                 && copy.partition.leadership().isr().contains(settings.brokerId());
     }
 
-    private FetchPartition state(Copy copy) {
+    private FetchPartition state(FollowedPartition copy) {
         var log = copy.partition.log();
         return new FetchPartition()
                 .partition(copy.partition.id().partition())
@@ -148,7 +149,7 @@ final class CopiedPartitions {
     }
 
     /** Replicas in sync are never throttled, because producers wait for them. */
-    private boolean isThrottled(Copy copy) {
+    private boolean isThrottled(FollowedPartition copy) {
         return throttle.delays(copy.partition.name())
                 && !copy.partition.leadership().isr().contains(settings.brokerId());
     }

@@ -19,8 +19,8 @@ final class CopyWriter {
     private final int leaderId;
     private final ReplicationThrottle throttle;
     private final Clock clock;
-    private final BiConsumer<Copy, String> pause;
-    private final Consumer<Copy> resetFetchOffset;
+    private final BiConsumer<FollowedPartition, String> pause;
+    private final Consumer<FollowedPartition> resetFetchOffset;
 
     /**
      * @param pause gets a partition that cannot be copied now, and the reason
@@ -30,8 +30,8 @@ final class CopyWriter {
             int leaderId,
             ReplicationThrottle throttle,
             Clock clock,
-            BiConsumer<Copy, String> pause,
-            Consumer<Copy> resetFetchOffset) {
+            BiConsumer<FollowedPartition, String> pause,
+            Consumer<FollowedPartition> resetFetchOffset) {
         this.leaderId = leaderId;
         this.throttle = throttle;
         this.clock = clock;
@@ -40,7 +40,7 @@ final class CopyWriter {
     }
 
     /** Handles the part of a response that belongs to one partition. Called on its worker. */
-    void take(Copy copy, PartitionData data, Runnable finished) {
+    void take(FollowedPartition copy, PartitionData data, Runnable finished) {
         orPause(copy, finished, () -> {
             var error = ErrorCode.of(data.errorCode());
             if (!copy.isCurrent()) {
@@ -68,7 +68,7 @@ final class CopyWriter {
         });
     }
 
-    private void orPause(Copy copy, Runnable finished, Runnable action) {
+    private void orPause(FollowedPartition copy, Runnable finished, Runnable action) {
         try {
             action.run();
         } catch (RuntimeException | Error e) {
@@ -83,7 +83,7 @@ final class CopyWriter {
         }
     }
 
-    private void append(Copy copy, PartitionData data, Runnable finished) {
+    private void append(FollowedPartition copy, PartitionData data, Runnable finished) {
         var fetched = data.records();
         var records = wholeBatches(fetched == null ? ByteBuffer.allocate(0) : fetched.buffer());
         copy.highWatermark = data.highWatermark();
@@ -114,7 +114,7 @@ final class CopyWriter {
      * cannot compare them if it has deleted its own, because it has then also forgotten their epochs. They must not
      * stay: after a crash, this log may begin at an earlier offset again, and consumers would read them.
      */
-    private static boolean mayDiffer(Copy copy) {
+    private static boolean mayDiffer(FollowedPartition copy) {
         var log = copy.partition.log();
         var view = log.view();
         return view.sizeBytes() > 0
@@ -126,7 +126,7 @@ final class CopyWriter {
         return batches.getLong(batches.position());
     }
 
-    private void store(Copy copy, PartitionData data, ByteBuffer records, Runnable finished) {
+    private void store(FollowedPartition copy, PartitionData data, ByteBuffer records, Runnable finished) {
         copy.partition
                 .following()
                 .append(

@@ -32,9 +32,9 @@ final class FetchOffsets {
     private final Peers peers;
     private final ReplicaFetchSettings settings;
     private final Timer timer;
-    private final Consumer<Copy> leaveOut;
-    private final BiConsumer<Copy, String> pause;
-    private final Consumer<Copy> resume;
+    private final Consumer<FollowedPartition> leaveOut;
+    private final BiConsumer<FollowedPartition, String> pause;
+    private final Consumer<FollowedPartition> resume;
 
     /**
      * @param leaveOut gets a partition that requests must not name until it is resumed
@@ -46,9 +46,9 @@ final class FetchOffsets {
             Peers peers,
             ReplicaFetchSettings settings,
             Timer timer,
-            Consumer<Copy> leaveOut,
-            BiConsumer<Copy, String> pause,
-            Consumer<Copy> resume) {
+            Consumer<FollowedPartition> leaveOut,
+            BiConsumer<FollowedPartition, String> pause,
+            Consumer<FollowedPartition> resume) {
         this.leaderId = leaderId;
         this.peers = peers;
         this.settings = settings;
@@ -76,7 +76,7 @@ final class FetchOffsets {
      * is shorter, after an unclean election, or this broker was down for so long that the leader has deleted the
      * records.
      */
-    void resetFetchOffset(Copy copy) {
+    void resetFetchOffset(FollowedPartition copy) {
         leaveOut.accept(copy);
         leaderOffset(copy, LATEST)
                 .thenCombine(leaderOffset(copy, EARLIEST), (end, start) -> {
@@ -93,7 +93,7 @@ final class FetchOffsets {
                 });
     }
 
-    private void moveTo(Copy copy, long leaderStart, long leaderEnd) {
+    private void moveTo(FollowedPartition copy, long leaderStart, long leaderEnd) {
         var view = copy.partition.log().view();
         long end = view.logEndOffset();
         if (!copy.isCurrent()) {
@@ -128,7 +128,7 @@ final class FetchOffsets {
         }
     }
 
-    private void cut(Copy copy, String refusal) {
+    private void cut(FollowedPartition copy, String refusal) {
         if (refusal == null) {
             resume.accept(copy);
         } else {
@@ -136,7 +136,7 @@ final class FetchOffsets {
         }
     }
 
-    private CompletionStage<Long> leaderOffset(Copy copy, long timestamp) {
+    private CompletionStage<Long> leaderOffset(FollowedPartition copy, long timestamp) {
         var id = copy.partition.id();
         var asked = new ListOffsetsPartition()
                 .partitionIndex(id.partition())

@@ -45,7 +45,7 @@ final class ReplicaFetcher {
     private final ReplicationThrottle throttle;
     private final Timer timer;
     private final HeldResponses held;
-    private final Patience patience;
+    private final WriteStallTimeout patience;
     private final FetchOffsets offsets;
     private final CopyWriter writer;
     private final CopiedPartitions partitions;
@@ -55,7 +55,7 @@ final class ReplicaFetcher {
     private long brokerEpoch;
 
     /** The request for whose response or writes the next one waits; null if there is none. */
-    private Round underWay;
+    private FetchRound underWay;
     /** Whether the current request lacks partitions that should be copied now. */
     private boolean incomplete;
 
@@ -87,7 +87,7 @@ final class ReplicaFetcher {
         this.throttle = throttle;
         this.timer = timer;
         this.held = held;
-        this.patience = new Patience(clock);
+        this.patience = new WriteStallTimeout(clock);
         this.offsets = new FetchOffsets(leaderId, peers, settings, timer, this::leaveOut, this::pause, this::resume);
         this.writer = new CopyWriter(leaderId, throttle, clock, this::pause, offsets::resetFetchOffset);
         this.partitions = new CopiedPartitions(settings, throttle, this::awaitReady);
@@ -106,7 +106,7 @@ final class ReplicaFetcher {
             }
         }
         if (isNew) {
-            start(new Copy(partition, leaderEpoch));
+            start(new FollowedPartition(partition, leaderEpoch));
         }
         sendSoon();
     }
@@ -115,7 +115,7 @@ final class ReplicaFetcher {
         return partitions.isCopying(partition, leaderEpoch);
     }
 
-    private void start(Copy copy) {
+    private void start(FollowedPartition copy) {
         // Once the copy is shared, another thread may pause it for a reason that needs no new fetch offset.
         boolean needsOffset = offsets.mayLackBeginning(copy.partition);
         copy.paused = needsOffset;
@@ -180,7 +180,7 @@ final class ReplicaFetcher {
 
     private void sendNext() {
         FetchRequest request;
-        Round round;
+        FetchRound round;
         synchronized (this) {
             if (underWay != null || retry != null || closed) {
                 return;
@@ -210,7 +210,7 @@ final class ReplicaFetcher {
                 request.maxWaitMs(settings.quietWaitMs());
             }
             session.fill(request, states);
-            round = new Round();
+            round = new FetchRound();
             underWay = round;
         }
         long timeoutMs = (long) request.maxWaitMs() + settings.answerMs();
@@ -265,7 +265,7 @@ final class ReplicaFetcher {
     }
 
     /** The stage completes when nothing refers to the records of the response any more. */
-    private CompletionStage<Void> received(FetchResponse response, Round round) {
+    private CompletionStage<Void> received(FetchResponse response, FetchRound round) {
         var error = ErrorCode.of(response.errorCode());
         if (error != ErrorCode.NONE) {
             refused(error.toString(), isSessionError(error));
@@ -297,13 +297,13 @@ final class ReplicaFetcher {
         return round.written;
     }
 
-    private void checkWritesAfter(int delayMs, Round round) {
+    private void checkWritesAfter(int delayMs, FetchRound round) {
         round.checkAtMs += delayMs;
         round.check = timer.schedule(delayMs, () -> leaveBehind(round));
     }
 
     /** Called on the worker of a partition, when that no longer needs its part of the response. */
-    private void taken(Copy copy, Round round) {
+    private void taken(FollowedPartition copy, FetchRound round) {
         boolean wasStalled;
         boolean isLast;
         synchronized (this) {
@@ -333,14 +333,14 @@ final class ReplicaFetcher {
      * Sends the next request without the partitions whose writes have stalled. Each of them is asked for again when its
      * write has ended, so its records stay in order, and it never waits with more than one response.
      */
-    private void leaveBehind(Round round) {
+    private void leaveBehind(FetchRound round) {
         synchronized (this) {
             if (round.unwritten.isEmpty() || closed) {
                 return;
             }
             patience.unwrittenAfter(round.checkAtMs);
             // Also once it is left behind, to learn how long the stall lasts.
-            checkWritesAfter(Patience.STALL_MS, round);
+            checkWritesAfter(WriteStallTimeout.STALL_MS, round);
             boolean othersWait = underWay == round && !partitions.areAllAmong(round.unwritten);
             if (!othersWait || !held.tryHold(round.sizeBytes)) {
                 return;
@@ -384,7 +384,7 @@ final class ReplicaFetcher {
                 || error == ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR;
     }
 
-    private void finished(Round round) {
+    private void finished(FetchRound round) {
         synchronized (this) {
             if (underWay != round) {
                 return;
@@ -398,7 +398,7 @@ final class ReplicaFetcher {
      * Leaves a partition out of requests for some time. The first pause is short, because a new leader may learn of its
      * election later than this broker.
      */
-    private void pause(Copy copy, String reason) {
+    private void pause(FollowedPartition copy, String reason) {
         int pauseMs;
         synchronized (this) {
             copy.paused = true;
@@ -415,15 +415,15 @@ final class ReplicaFetcher {
     }
 
     /** Leaves a partition out of requests until it is resumed. */
-    private synchronized void leaveOut(Copy copy) {
+    private synchronized void leaveOut(FollowedPartition copy) {
         copy.paused = true;
     }
 
-    private void awaitReady(Copy copy) {
+    private void awaitReady(FollowedPartition copy) {
         timer.schedule(settings.backoffMs(), () -> resume(copy));
     }
 
-    private void resume(Copy copy) {
+    private void resume(FollowedPartition copy) {
         if (!CopiedPartitions.isReady(copy.partition) && copy.isCurrent()) {
             if (copy.partition.awaitsFlush()) {
                 copy.partition.flushAgain();

@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.partition.InSyncReplica;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
@@ -41,7 +41,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
     private final Peers peers;
     private final ToLongFunction<Integer> activeEpochs;
     private final IsrChanges isrChanges;
-    private final Jobs ioThreads;
+    private final IoJobExecutor ioThreads;
     private final Timer timer;
     private final Clock clock;
     private final IntUnaryOperator acceptedFetchers;
@@ -73,7 +73,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
             ToLongFunction<Integer> activeEpochs,
             IntUnaryOperator acceptedFetchers,
             Function<AlterPartitionRequest, CompletionStage<AlterPartitionResponse>> controller,
-            Jobs ioThreads,
+            IoJobExecutor ioThreads,
             Timer timer,
             Clock clock,
             Telemetry telemetry) {

@@ -1,9 +1,9 @@
 package io.barnabas.broker.replication;
 
-import io.barnabas.broker.job.Job;
+import io.barnabas.broker.job.IoJob;
 
 /** Takes its turn behind the other jobs of an I/O thread. It never waits for a disk, so any thread may run it. */
-record ShortJob(Runnable task) implements Job {
+record ShortJob(Runnable task) implements IoJob {
     @Override
     public long expectedNanos() {
         return 0;

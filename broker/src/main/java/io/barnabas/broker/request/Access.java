@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.wire.ApiMessage;
 
 /**
@@ -34,7 +34,7 @@ public final class Access {
     }
 
     /** The client needs one of these operations on the cluster. */
-    public static Access cluster(Operation... operations) {
+    public static Access cluster(AclOperation... operations) {
         return new Access(List.of(new OnCluster(List.of(operations))), false);
     }
 
@@ -43,7 +43,8 @@ public final class Access {
      *
      * @param name gets a request of the handler that declares this access
      */
-    public static <Q extends ApiMessage> Access to(Operation operation, ResourceType type, Function<Q, String> name) {
+    public static <Q extends ApiMessage> Access to(
+            AclOperation operation, ResourceType type, Function<Q, String> name) {
         return new Access(List.of(new OnResource<>(operation, type, name)), false);
     }
 
@@ -94,7 +95,7 @@ public final class Access {
         boolean isMet(RequestContext context, ApiMessage request);
     }
 
-    private record OnCluster(List<Operation> anyOf) implements Need {
+    private record OnCluster(List<AclOperation> anyOf) implements Need {
         @Override
         public ResourceType type() {
             return ResourceType.CLUSTER;
@@ -112,7 +113,7 @@ public final class Access {
         }
     }
 
-    private record OnResource<Q>(Operation operation, ResourceType type, Function<Q, String> name) implements Need {
+    private record OnResource<Q>(AclOperation operation, ResourceType type, Function<Q, String> name) implements Need {
         @Override
         @SuppressWarnings("unchecked")
         public boolean isMet(RequestContext context, ApiMessage request) {

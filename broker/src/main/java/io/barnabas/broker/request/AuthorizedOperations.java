@@ -1,6 +1,6 @@
 package io.barnabas.broker.request;
 
-import io.barnabas.broker.client.access.Operation;
+import io.barnabas.protocol.acl.AclOperation;
 
 /** The values of the authorizedOperations fields (KIP-430): one bit for each operation that the client may do. */
 public final class AuthorizedOperations {
@@ -16,7 +16,7 @@ public final class AuthorizedOperations {
 
     /** Returns 0 if the client may not describe the cluster. */
     public static int ofCluster(RequestContext context) {
-        return context.allowsOnCluster(Operation.DESCRIBE)
+        return context.allowsOnCluster(AclOperation.DESCRIBE)
                 ? of(context, ResourceType.CLUSTER, RequestContext.CLUSTER_NAME)
                 : 0;
     }

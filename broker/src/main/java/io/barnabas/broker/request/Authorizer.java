@@ -1,6 +1,6 @@
 package io.barnabas.broker.request;
 
-import io.barnabas.broker.client.access.Operation;
+import io.barnabas.protocol.acl.AclOperation;
 
 /**
  * Decides who may do what. Handlers ask through {@link RequestContext#allows}. Any thread; must not block. Produce and
@@ -11,12 +11,12 @@ public interface Authorizer {
     Authorizer ALLOW_ALL = new Authorizer() {
         @Override
         public boolean allows(
-                RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+                RequestContext context, AclOperation operation, ResourceType type, String name, boolean audited) {
             return true;
         }
 
         @Override
-        public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
+        public boolean allowsAny(RequestContext context, AclOperation operation, ResourceType type) {
             return true;
         }
     };
@@ -27,10 +27,10 @@ public interface Authorizer {
      * @param audited whether to write a refusal to the audit log
      * @throws AclsNotLoaded if this node cannot decide yet. A check that is not audited returns false instead
      */
-    boolean allows(RequestContext context, Operation operation, ResourceType type, String name, boolean audited);
+    boolean allows(RequestContext context, AclOperation operation, ResourceType type, String name, boolean audited);
 
     /** Whether there is a name for which {@link #allows} returns true. */
-    boolean allowsAny(RequestContext context, Operation operation, ResourceType type);
+    boolean allowsAny(RequestContext context, AclOperation operation, ResourceType type);
 
     /** An authorizer that keeps the ACLs of this moment and logs nothing. */
     default Authorizer snapshot() {

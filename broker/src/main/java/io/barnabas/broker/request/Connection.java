@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-import io.barnabas.broker.client.acl.Host;
+import io.barnabas.protocol.acl.ClientHost;
 
 /**
  * The properties of a client connection that handlers need. The name and version of the client's software are set when
@@ -25,13 +25,13 @@ public final class Connection {
     private final int clientPort;
     private final Executor thread;
     private final Authorizer authorizer;
-    private volatile Principal principal = Principal.ANONYMOUS;
+    private volatile ClientPrincipal principal = ClientPrincipal.ANONYMOUS;
     private volatile ClientQuotas quotas = ClientQuotas.NONE;
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
     private volatile Runnable whenOfNode = () -> {};
     /** Null until an authorizer needs it. */
-    private volatile Host host;
+    private volatile ClientHost host;
     /** Null until an authorizer needs it. */
     private volatile RecentRights recentRights;
 
@@ -80,9 +80,9 @@ public final class Connection {
     }
 
     /** The client's address in the form that ACLs are compared with. */
-    public Host host() {
+    public ClientHost host() {
         if (host == null) {
-            host = new Host(clientAddress);
+            host = new ClientHost(clientAddress);
         }
         return host;
     }
@@ -94,12 +94,12 @@ public final class Connection {
         return recentRights;
     }
 
-    public Principal principal() {
+    public ClientPrincipal principal() {
         return principal;
     }
 
     /** Called before the first request is handled. A client that logs in again must remain the same principal. */
-    public void authenticatedAs(Principal proven) {
+    public void authenticatedAs(ClientPrincipal proven) {
         principal = proven;
     }
 

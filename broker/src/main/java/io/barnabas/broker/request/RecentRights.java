@@ -1,7 +1,7 @@
 package io.barnabas.broker.request;
 
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.acl.Decision;
+import io.barnabas.protocol.acl.AclDecision;
+import io.barnabas.protocol.acl.AclOperation;
 
 /**
  * What one connection was allowed last. Producers and consumers ask for the same few topics in every request, and each
@@ -16,14 +16,15 @@ public final class RecentRights {
 
     private record Right(
             long aclsVersion,
-            Principal principal,
-            Operation operation,
+            ClientPrincipal principal,
+            AclOperation operation,
             ResourceType type,
             String name,
-            Decision decision) {}
+            AclDecision decision) {}
 
     /** Returns null unless the same ACLs have allowed this before. */
-    public Decision find(long aclsVersion, Principal principal, Operation operation, ResourceType type, String name) {
+    public AclDecision find(
+            long aclsVersion, ClientPrincipal principal, AclOperation operation, ResourceType type, String name) {
         var right = rights[slot(name)];
         return right != null
                         && right.aclsVersion == aclsVersion
@@ -37,11 +38,11 @@ public final class RecentRights {
 
     public void note(
             long aclsVersion,
-            Principal principal,
-            Operation operation,
+            ClientPrincipal principal,
+            AclOperation operation,
             ResourceType type,
             String name,
-            Decision decision) {
+            AclDecision decision) {
         if (decision.allows() && name.length() <= MAX_NAME_LENGTH) {
             rights[slot(name)] = new Right(aclsVersion, principal, operation, type, name, decision);
         }

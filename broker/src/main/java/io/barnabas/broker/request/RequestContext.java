@@ -3,7 +3,7 @@ package io.barnabas.broker.request;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 
-import io.barnabas.broker.client.access.Operation;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -43,7 +43,11 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
      * are checked here, too.
      */
     public RequestContext passedOn(
-            ApiKey clientsApi, short clientsVersion, String clientsId, Principal principal, InetAddress clientAddress) {
+            ApiKey clientsApi,
+            short clientsVersion,
+            String clientsId,
+            ClientPrincipal principal,
+            InetAddress clientAddress) {
         var client = new Connection(
                 connection.id(), listenerName(), clientAddress, connection.thread(), connection.authorizer());
         client.authenticatedAs(principal);
@@ -64,7 +68,7 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
         return connection.clientAddress();
     }
 
-    public Principal principal() {
+    public ClientPrincipal principal() {
         return connection.principal();
     }
 
@@ -72,7 +76,7 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
      * Whether the client may do this with a resource, which need not exist. A handler calls this before it reveals
      * anything about the resource. If it returns false, the client gets the error {@link ResourceType#refusal}.
      */
-    public boolean allows(Operation operation, ResourceType type, String name) {
+    public boolean allows(AclOperation operation, ResourceType type, String name) {
         return connection.authorizer().allows(this, operation, type, name, true);
     }
 
@@ -80,21 +84,21 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
      * Like {@link #allows}, but a refusal does not appear in the audit log: because the client did not name the
      * resource, or because another permission suffices.
      */
-    public boolean allowsQuietly(Operation operation, ResourceType type, String name) {
+    public boolean allowsQuietly(AclOperation operation, ResourceType type, String name) {
         return connection.authorizer().allows(this, operation, type, name, false);
     }
 
-    public boolean allowsOnCluster(Operation operation) {
+    public boolean allowsOnCluster(AclOperation operation) {
         return allows(operation, ResourceType.CLUSTER, CLUSTER_NAME);
     }
 
     /** Like {@link #allowsQuietly}, for the cluster. */
-    public boolean allowsOnClusterQuietly(Operation operation) {
+    public boolean allowsOnClusterQuietly(AclOperation operation) {
         return allowsQuietly(operation, ResourceType.CLUSTER, CLUSTER_NAME);
     }
 
     /** Whether the client may do this with at least one resource of this type, existing or not. */
-    public boolean allowsAny(Operation operation, ResourceType type) {
+    public boolean allowsAny(AclOperation operation, ResourceType type) {
         return connection.authorizer().allowsAny(this, operation, type);
     }
 

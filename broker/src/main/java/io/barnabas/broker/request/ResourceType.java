@@ -2,8 +2,9 @@ package io.barnabas.broker.request;
 
 import java.util.List;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclResourceType;
 
 /** The kinds of resources that a request can be about, each with the error that refuses it. */
 public enum ResourceType {
@@ -14,11 +15,11 @@ public enum ResourceType {
     DELEGATION_TOKEN(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED),
     USER(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED);
 
-    private final io.barnabas.broker.client.access.ResourceType inAcls;
+    private final AclResourceType inAcls;
     private final ErrorCode refusal;
 
     ResourceType(ErrorCode refusal) {
-        this.inAcls = io.barnabas.broker.client.access.ResourceType.valueOf(name());
+        this.inAcls = AclResourceType.valueOf(name());
         this.refusal = refusal;
     }
 
@@ -33,7 +34,7 @@ public enum ResourceType {
     }
 
     /** The operations that resources of this type support. */
-    List<Operation> operations() {
+    List<AclOperation> operations() {
         return inAcls.operations();
     }
 }

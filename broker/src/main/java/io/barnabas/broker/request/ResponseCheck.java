@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest;
 import io.barnabas.protocol.message.AddPartitionsToTxnResponse;
 import io.barnabas.protocol.message.AlterConfigsResponse;
@@ -52,20 +52,20 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
 import io.barnabas.protocol.message.TxnOffsetCommitResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 
-import static io.barnabas.broker.client.access.Operation.ALTER;
-import static io.barnabas.broker.client.access.Operation.ALTER_CONFIGS;
-import static io.barnabas.broker.client.access.Operation.CLUSTER_ACTION;
-import static io.barnabas.broker.client.access.Operation.CREATE;
-import static io.barnabas.broker.client.access.Operation.DELETE;
-import static io.barnabas.broker.client.access.Operation.DESCRIBE;
-import static io.barnabas.broker.client.access.Operation.DESCRIBE_CONFIGS;
-import static io.barnabas.broker.client.access.Operation.IDEMPOTENT_WRITE;
-import static io.barnabas.broker.client.access.Operation.READ;
-import static io.barnabas.broker.client.access.Operation.WRITE;
 import static io.barnabas.broker.request.ResourceType.CLUSTER;
 import static io.barnabas.broker.request.ResourceType.GROUP;
 import static io.barnabas.broker.request.ResourceType.TOPIC;
 import static io.barnabas.broker.request.ResourceType.TRANSACTIONAL_ID;
+import static io.barnabas.protocol.acl.AclOperation.ALTER;
+import static io.barnabas.protocol.acl.AclOperation.ALTER_CONFIGS;
+import static io.barnabas.protocol.acl.AclOperation.CLUSTER_ACTION;
+import static io.barnabas.protocol.acl.AclOperation.CREATE;
+import static io.barnabas.protocol.acl.AclOperation.DELETE;
+import static io.barnabas.protocol.acl.AclOperation.DESCRIBE;
+import static io.barnabas.protocol.acl.AclOperation.DESCRIBE_CONFIGS;
+import static io.barnabas.protocol.acl.AclOperation.IDEMPOTENT_WRITE;
+import static io.barnabas.protocol.acl.AclOperation.READ;
+import static io.barnabas.protocol.acl.AclOperation.WRITE;
 
 /**
  * Checks a second time, apart from the handler, that the client has the right to each resource that a response serves.
@@ -404,7 +404,7 @@ final class ResponseCheck {
                         shared -> may(DESCRIBE, GROUP, shared.groupId()) && may(DESCRIBE, TOPIC, shared.topicName()));
     }
 
-    private boolean mayConfigure(Operation operation, byte type, String name) {
+    private boolean mayConfigure(AclOperation operation, byte type, String name) {
         return switch (type) {
             case TOPIC_CONFIGS -> may(operation, TOPIC, name);
             case GROUP_CONFIGS -> may(operation, GROUP, name);
@@ -412,11 +412,11 @@ final class ResponseCheck {
         };
     }
 
-    private boolean mayOnCluster(Operation operation) {
+    private boolean mayOnCluster(AclOperation operation) {
         return may(operation, CLUSTER, RequestContext.CLUSTER_NAME);
     }
 
-    private boolean may(Operation operation, ResourceType type, String name) {
+    private boolean may(AclOperation operation, ResourceType type, String name) {
         return name != null
                 && (atStart.allows(context, operation, type, name, false)
                         || now().allows(context, operation, type, name, false));

@@ -1,6 +1,6 @@
 package io.barnabas.broker.request;
 
-import io.barnabas.broker.client.access.Operation;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.DeleteShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.DescribeShareGroupOffsetsResponse;
@@ -9,10 +9,10 @@ import io.barnabas.protocol.message.ShareGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 
-import static io.barnabas.broker.client.access.Operation.DESCRIBE;
-import static io.barnabas.broker.client.access.Operation.READ;
 import static io.barnabas.broker.request.ResourceType.GROUP;
 import static io.barnabas.broker.request.ResourceType.TOPIC;
+import static io.barnabas.protocol.acl.AclOperation.DESCRIBE;
+import static io.barnabas.protocol.acl.AclOperation.READ;
 
 /** The part of {@link ResponseCheck} for the members and administrators of share groups. */
 final class ShareGroupCheck {
@@ -20,7 +20,7 @@ final class ShareGroupCheck {
 
     /** Says whether the client has a right. */
     interface Rights {
-        boolean may(Operation operation, ResourceType type, String name);
+        boolean may(AclOperation operation, ResourceType type, String name);
     }
 
     ShareGroupCheck(Rights rights) {

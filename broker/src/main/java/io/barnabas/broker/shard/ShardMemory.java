@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.coordinator.StateRoom;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.storage.runtime.StatePool;
 
 /** What one shard holds of its coordinator's pools. All of it is given back when the shard is closed. Worker only. */
@@ -53,7 +53,8 @@ public final class ShardMemory {
         @Override
         public String refuse(int owner, String name) {
             return pool.refuse(
-                    owner, Escapes.name(name.length() > SHOWN_CHARS ? name.substring(0, SHOWN_CHARS) + "..." : name));
+                    owner,
+                    TerminalEscapes.name(name.length() > SHOWN_CHARS ? name.substring(0, SHOWN_CHARS) + "..." : name));
         }
 
         @Override

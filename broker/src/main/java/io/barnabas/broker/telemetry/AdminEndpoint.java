@@ -22,7 +22,7 @@ public final class AdminEndpoint implements AutoCloseable {
 
     private static final String BUSY = "Another page is still being created. Try again in a moment.";
 
-    private final Protection protection;
+    private final EndpointProtection protection;
     private final Telemetry telemetry;
     private final Supplier<CheckResult> healthz;
     private final Supplier<CheckResult> readyz;
@@ -71,7 +71,7 @@ public final class AdminEndpoint implements AutoCloseable {
     }
 
     private AdminEndpoint(
-            Protection protection,
+            EndpointProtection protection,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,
@@ -93,7 +93,7 @@ public final class AdminEndpoint implements AutoCloseable {
             Supplier<CheckResult> readyz,
             Pages pages)
             throws IOException {
-        return open(host, port, Protection.NONE, telemetry, healthz, readyz, pages);
+        return open(host, port, EndpointProtection.NONE, telemetry, healthz, readyz, pages);
     }
 
     /**
@@ -108,7 +108,7 @@ public final class AdminEndpoint implements AutoCloseable {
     public static AdminEndpoint open(
             String host,
             int port,
-            Protection protection,
+            EndpointProtection protection,
             Telemetry telemetry,
             Supplier<CheckResult> healthz,
             Supplier<CheckResult> readyz,

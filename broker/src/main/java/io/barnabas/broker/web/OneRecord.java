@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.web.Budget.Limits;
+import io.barnabas.broker.web.ReadBudget.Limits;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.Record;
@@ -22,7 +22,7 @@ record OneRecord(TopicLogs logs, int partition, RecordBatch batch, Record record
     static Object show(Parameters parameters, Client client) {
         var one = read(parameters, client);
         var shown = ShownRecord.of(one.partition, one.batch, one.record, ShownRecord.Room.ALONE);
-        return Transactions.describe(one.logs, List.of(shown), Limits.OF_TRANSACTIONS)
+        return TransactionOutcomes.describe(one.logs, List.of(shown), Limits.OF_TRANSACTIONS)
                 .get(0);
     }
 
@@ -59,7 +59,7 @@ record OneRecord(TopicLogs logs, int partition, RecordBatch batch, Record record
         if (start == null || end == null) {
             throw logs.unreadable();
         }
-        var reader = new BatchReader(new Budget(Limits.OF_A_PAGE));
+        var reader = new BoundedBatchReader(new ReadBudget(Limits.OF_A_PAGE));
         List<OneRecord> found = new ArrayList<>();
         if (offset >= start && offset < end) {
             var data = logs.fetch(Map.of(partition, offset), 1, false).get(partition);

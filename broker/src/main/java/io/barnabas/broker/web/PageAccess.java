@@ -9,13 +9,13 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.security.sasl.oauth.OAuthServer;
-import io.barnabas.metadata.image.Acl;
 import io.barnabas.metadata.image.MetadataImage;
+import io.barnabas.protocol.acl.AclBinding;
 
 /**
  * What the page needs to know of the cluster's security.
@@ -32,7 +32,7 @@ record PageAccess(
         boolean isSecured,
         List<String> mechanisms,
         Supplier<ClientSecurity> tls,
-        Supplier<Collection<Acl>> acls,
+        Supplier<Collection<AclBinding>> acls,
         BiPredicate<String, String> hasScram,
         BooleanSupplier believesUnsigned,
         Supplier<Optional<String>> whyClosed) {
@@ -61,7 +61,7 @@ record PageAccess(
                                 () -> nodeConfig.at(image.get()), listener.get().name())
                         : OPEN.tls,
                 config.enforcesAcls() ? () -> image.get().acls().all() : OPEN.acls,
-                (user, mechanism) -> Scram.named(mechanism)
+                (user, mechanism) -> ScramAlgorithm.named(mechanism)
                         .map(scram -> image.get().scram().credential(user, scram.type()))
                         .isPresent(),
                 () -> listener.isPresent() && believesUnsigned(listener.get(), config, image.get()),

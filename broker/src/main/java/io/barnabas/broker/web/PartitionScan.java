@@ -25,7 +25,7 @@ abstract sealed class PartitionScan {
      *
      * @param kept how many records each scan keeps at most
      */
-    record Shared(BatchReader reader, Picker picker, int kept) {}
+    record Shared(BoundedBatchReader reader, Picker picker, int kept) {}
 
     final int partition;
     final Shared shared;

@@ -17,7 +17,7 @@ final class RecordMerge {
             Comparator.comparingLong(ShownRecord::timestamp).thenComparingInt(ShownRecord::partition);
 
     private final TopicLogs logs;
-    private final Budget budget;
+    private final ReadBudget budget;
     private final Comparator<PartitionScan> order;
     /** The scans that have not failed. The one that has waited longest for batches comes first. */
     private final List<PartitionScan> scans;
@@ -25,7 +25,7 @@ final class RecordMerge {
     private int failures;
     private String stoppedBy;
 
-    RecordMerge(TopicLogs logs, List<PartitionScan> scans, boolean backwards, Budget budget) {
+    RecordMerge(TopicLogs logs, List<PartitionScan> scans, boolean backwards, ReadBudget budget) {
         this.logs = logs;
         this.scans = new ArrayList<>(scans);
         this.budget = budget;

@@ -8,7 +8,7 @@ import java.util.Map;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.web.Budget.Limits;
+import io.barnabas.broker.web.ReadBudget.Limits;
 import io.barnabas.broker.web.ShownRecord.Room;
 
 /**
@@ -34,8 +34,8 @@ final class Records {
     }
 
     /**
-     * The parameters are those of {@link TopicLogs} and {@link Search}, {@code limit}, and {@code from}, which is
-     * newest, beginning, offset, time, before or after. The offset, time or {@link Place} is in {@code at}. An offset
+     * The parameters are those of {@link TopicLogs} and {@link RecordSearch}, {@code limit}, and {@code from}, which is
+     * newest, beginning, offset, time, before or after. The offset, time or {@link PageCursor} is in {@code at}. An offset
      * requires a partition. The older records come first in the response.
      */
     static Object read(Parameters parameters, Client client) {
@@ -48,8 +48,8 @@ final class Records {
                 records.origin(parameters),
                 List.of("newest", "before").contains(parameters.text("from")),
                 (int) Math.max(1, parameters.number("limit", MAX_SHOWN)),
-                Search.of(parameters),
-                new Budget(ofPage),
+                RecordSearch.of(parameters),
+                new ReadBudget(ofPage),
                 ofTransactions);
     }
 
@@ -58,8 +58,8 @@ final class Records {
         var partitions = logs.partitions();
         List<Long> offsets =
                 switch (parameters.text("from")) {
-                    case "newest" -> Collections.nCopies(partitions.size(), Place.END);
-                    case "beginning" -> Collections.nCopies(partitions.size(), Place.START);
+                    case "newest" -> Collections.nCopies(partitions.size(), PageCursor.END);
+                    case "beginning" -> Collections.nCopies(partitions.size(), PageCursor.START);
                     case "offset" -> {
                         if (!parameters.has("partition")) {
                             throw new IllegalArgumentException(
@@ -70,12 +70,13 @@ final class Records {
                     case "time" -> {
                         var found = logs.offsets(parameters.number("at", Long.MAX_VALUE));
                         yield partitions.stream()
-                                .map(partition -> found.getOrDefault(partition, Place.START))
-                                .map(offset -> offset < 0 ? Place.END : offset)
+                                .map(partition -> found.getOrDefault(partition, PageCursor.START))
+                                .map(offset -> offset < 0 ? PageCursor.END : offset)
                                 .toList();
                     }
                     case "before", "after" ->
-                        Place.parse(parameters.text("at"), partitions.size()).offsets();
+                        PageCursor.parse(parameters.text("at"), partitions.size())
+                                .offsets();
                     default ->
                         throw new IllegalArgumentException(
                                 "The parameter from must be newest, beginning, offset, time, before or after.");
@@ -101,8 +102,8 @@ final class Records {
             Map<Integer, Long> origin,
             boolean backwards,
             int limit,
-            Search search,
-            Budget budget,
+            RecordSearch search,
+            ReadBudget budget,
             Limits ofTransactions) {
         var goals = backwards ? starts : ends;
         var known = logs.partitions().stream().filter(this::isKnown).toList();
@@ -137,7 +138,7 @@ final class Records {
         var last = backwards ? origin : reached;
         long unreadable = silent + merge.failures();
         return Answer.of(
-                "records", Transactions.describe(logs, records, ofTransactions),
+                "records", TransactionOutcomes.describe(logs, records, ofTransactions),
                 "complete", merge.stoppedBy() == null && unreadable == 0 && scans.size() == unread.size(),
                 "skippedLarge", shared.reader().hasSkipped(),
                 "partitionsWithoutLeader", leaderless,
@@ -151,7 +152,7 @@ final class Records {
     }
 
     /** Divides the memory of a request among its partitions. */
-    private static PartitionScan.Shared share(int partitions, int limit, Search search, Budget budget) {
+    private static PartitionScan.Shared share(int partitions, int limit, RecordSearch search, ReadBudget budget) {
         int kept = Math.min(limit, MAX_KEPT / partitions);
         var room = Room.inList(MAX_BYTES / (kept * partitions), limit == 1 ? ShownBytes.WHOLE : ShownBytes.PREVIEW);
         PartitionScan.Picker picker = (partition, batch, record) -> {
@@ -163,11 +164,11 @@ final class Records {
             shown.content().put("foundIn", foundIn);
             return shown;
         };
-        return new PartitionScan.Shared(new BatchReader(budget), picker, kept);
+        return new PartitionScan.Shared(new BoundedBatchReader(budget), picker, kept);
     }
 
     private String text(Map<Integer, Long> offsets) {
-        return new Place(logs.partitions().stream().map(offsets::get).toList()).text();
+        return new PageCursor(logs.partitions().stream().map(offsets::get).toList()).text();
     }
 
     /** Adds them up as doubles, because the offsets of several partitions may not fit into a long. */

@@ -53,7 +53,7 @@ record ShownRecord(int partition, long offset, long timestamp, long transactionP
      *
      * @param transaction null if the record belongs to none
      */
-    Map<String, Object> describe(Transactions.State transaction) {
+    Map<String, Object> describe(TransactionOutcomes.State transaction) {
         var fields = Answer.of(
                 "partition",
                 partition,

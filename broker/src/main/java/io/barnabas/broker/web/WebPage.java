@@ -25,7 +25,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Serves the web page, a few requests at a time ({@link PageTurns}). /metrics and the health checks never wait for it. The page is
- * read-only. For each HTTP request, it creates a client that reads from the cluster as the visitor (see {@link Visitors}).
+ * read-only. For each HTTP request, it creates a client that reads from the cluster as the visitor (see {@link VisitorAuthenticator}).
  *
  * <p>The page is only served if the URL contains a name of this node (see {@link HostNames}). Browsers may run only its
  * own scripts and styles, because the names of topics and groups and the contents of records may come from an attacker.
@@ -40,8 +40,8 @@ public final class WebPage {
     private static final Map<String, Endpoint> ENDPOINTS = Map.ofEntries(
             Map.entry("cluster", Brokers::cluster),
             Map.entry("traffic", Brokers::traffic),
-            Map.entry("moves", Moves::all),
-            Map.entry("migration", Migration::read),
+            Map.entry("moves", ReassignmentReader::all),
+            Map.entry("migration", MirrorProgressReader::read),
             Map.entry("topics", TopicList::all),
             Map.entry("topic", TopicList::one),
             Map.entry("records", Records::read),
@@ -57,7 +57,7 @@ public final class WebPage {
 
     private final Site site;
     private final HostNames names;
-    private final Visitors visitors;
+    private final VisitorAuthenticator visitors;
 
     /** Handles the requests for one path below {@code /api/}. Returns a download, or what {@link Json} can write. */
     @FunctionalInterface
@@ -68,7 +68,7 @@ public final class WebPage {
     public WebPage(Site site) {
         this.site = site;
         names = new HostNames(site.hostNames());
-        visitors = new Visitors(site);
+        visitors = new VisitorAuthenticator(site);
     }
 
     /** Blocks while it reads from the cluster, but never waits for the visitor. */
@@ -129,7 +129,7 @@ public final class WebPage {
 
     private static boolean isAboutSession(HttpCall call, String path) {
         return call.method().equals("POST")
-                && call.header(Visitors.SESSION) != null
+                && call.header(VisitorAuthenticator.SESSION) != null
                 && (path.equals(LOGIN) || path.equals(API + "logout"));
     }
 
@@ -186,7 +186,7 @@ public final class WebPage {
         var security = visitors.admit(call);
         var parameters = Parameters.parse(
                 call.uri().getRawQuery(), site.nodeId(), site.recordReaders().include(call));
-        boolean isSearch = Search.isAsked(parameters);
+        boolean isSearch = RecordSearch.isAsked(parameters);
         if (isSearch && !searches.tryAcquire()) {
             throw new ApiException(
                     ErrorCode.THROTTLING_QUOTA_EXCEEDED,
@@ -209,7 +209,7 @@ public final class WebPage {
             visitors.logOut(call);
             answer.put("accepts", visitors.accepted());
             // After Basic, a browser shows its own dialog, which would hide the form of the page.
-            boolean hasForm = call.header(Visitors.SESSION) != null;
+            boolean hasForm = call.header(VisitorAuthenticator.SESSION) != null;
             return json(status(refusal.error()), answer)
                     .with("WWW-Authenticate", hasForm ? "Bearer" : "Basic realm=\"Barnabas\", charset=\"UTF-8\"");
         }

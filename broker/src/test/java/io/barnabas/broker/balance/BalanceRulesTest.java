@@ -3,7 +3,7 @@ package io.barnabas.broker.balance;
 import java.util.List;
 import java.util.Random;
 
-import io.barnabas.broker.balance.Status.State;
+import io.barnabas.broker.balance.BalanceStatus.State;
 import io.barnabas.metadata.controller.LegacyMoveNote;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.MoveCause;

@@ -44,8 +44,8 @@ final class BalanceWorld {
 
     private static final Uuid TOPIC = new Uuid(9, 9);
 
-    final List<Step> begun = new ArrayList<>();
-    final List<Step> givenUp = new ArrayList<>();
+    final List<BalanceStep> begun = new ArrayList<>();
+    final List<BalanceStep> givenUp = new ArrayList<>();
     /** What fills the disk of a broker besides its replicas. */
     final Map<Integer, Long> otherBytes = new HashMap<>();
     /** The sizes of partitions that do not have {@link #partitionBytes}. */
@@ -145,7 +145,7 @@ final class BalanceWorld {
         }
     }
 
-    private void take(Step step) {
+    private void take(BalanceStep step) {
         int index = step.request().partition();
         assertEquals(partition(index).partitionEpoch(), step.request().partitionEpoch());
         var move = step.request().begins();
@@ -353,7 +353,7 @@ final class BalanceWorld {
         return rules.stalledMoves();
     }
 
-    Status status() {
+    BalanceStatus status() {
         return rules.status();
     }
 

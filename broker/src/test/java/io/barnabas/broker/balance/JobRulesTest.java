@@ -5,7 +5,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.balance.ThrottleRates;
+import io.barnabas.broker.planner.ThrottleRates;
 import io.barnabas.protocol.move.MoveJobState;
 import io.barnabas.protocol.move.MoveTask;
 import org.junit.jupiter.api.Test;

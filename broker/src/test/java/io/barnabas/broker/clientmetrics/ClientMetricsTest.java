@@ -153,7 +153,7 @@ class ClientMetricsTest {
     @Test
     void theBrokerRemembersALimitedNumberOfClientsForThreeIntervals() {
         var instances = new ClientInstances();
-        var wanted = new Subscriptions.Wanted(List.of(), DEFAULT_INTERVAL_MS);
+        var wanted = new MetricsSubscriptions.Wanted(List.of(), DEFAULT_INTERVAL_MS);
         for (int i = 0; i <= ClientInstances.MAX_INSTANCES; i++) {
             instances.put("User:alice", new Uuid(1, i), new ClientInstance(ID, null, wanted, 0));
         }
@@ -165,7 +165,7 @@ class ClientMetricsTest {
     @Test
     void inventedIdsPushOutOnlyTheInstancesOfTheirOwnUser() {
         var instances = new ClientInstances();
-        var instance = new ClientInstance(ID, null, new Subscriptions.Wanted(List.of(), DEFAULT_INTERVAL_MS), 0);
+        var instance = new ClientInstance(ID, null, new MetricsSubscriptions.Wanted(List.of(), DEFAULT_INTERVAL_MS), 0);
         instances.put("User:alice", ID, instance);
         for (int i = 0; i <= ClientInstances.MAX_INSTANCES; i++) {
             instances.put("User:greedy", new Uuid(-1, i), instance);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.SettingsException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ClientPropertiesTest {
     private static final String FILE = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"
-            + "sasl.jaas.config=" + Jaas.SCRAM_MODULE + " required username=\"mirror\" password=\"secret\";\n";
+            + "sasl.jaas.config=" + JaasLookup.SCRAM_MODULE + " required username=\"mirror\" password=\"secret\";\n";
 
     @TempDir
     Path folder;

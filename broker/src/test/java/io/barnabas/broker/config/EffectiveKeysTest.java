@@ -68,7 +68,7 @@ class EffectiveKeysTest {
         assertEquals(List.of(), refused);
     }
 
-    /** {@link GroupSettings} finds the default and the range of a group's key from that key's name. */
+    /** {@link EffectiveGroupConfigs} finds the default and the range of a group's key from that key's name. */
     private static boolean isReadForGroups(String sources, String key) {
         var ofGroup = key.replaceFirst("^group\\.(share|streams)\\.(min\\.|max\\.)?", "$1.");
         return ConfigTable.GROUP.contains(ofGroup)

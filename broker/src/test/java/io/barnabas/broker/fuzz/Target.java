@@ -6,10 +6,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.http.HttpCall;
 import io.barnabas.broker.network.GuardedListener;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.security.sasl.mechanism.PlainServer;
 import io.barnabas.broker.security.sasl.mechanism.ScramServer;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism;
@@ -151,7 +151,7 @@ enum Target {
 
         @Override
         List<byte[]> seeds() {
-            var token = new ScramLogin(Scram.SHA_256, "id", SECRET.password("id"), ",tokenauth=true");
+            var token = new ScramLogin(ScramAlgorithm.SHA_256, "id", SECRET.password("id"), ",tokenauth=true");
             return List.of(recorded(ALICE), recorded(token), "n,a=a=2Cb,n=a=2Cb,r=x,k=v".getBytes(UTF_8));
         }
 
@@ -234,14 +234,15 @@ enum Target {
             new ApiVersionsRequest().clientSoftwareName("app").clientSoftwareVersion("1.0");
     private static final ApiMessage HEARTBEAT = new HeartbeatRequest();
     private static final TokenSecret SECRET = new TokenSecret("key");
-    private static final ScramLogin ALICE = new ScramLogin(Scram.SHA_256, "alice", PASSWORD);
-    private static final UserScramCredentialRecord OF_ALICE = ALICE.record(new byte[] {1}, Scram.MIN_ITERATIONS);
+    private static final ScramLogin ALICE = new ScramLogin(ScramAlgorithm.SHA_256, "alice", PASSWORD);
+    private static final UserScramCredentialRecord OF_ALICE =
+            ALICE.record(new byte[] {1}, ScramAlgorithm.MIN_ITERATIONS);
     private static final MetadataImage IMAGE = MetadataImage.EMPTY
             .apply(OF_ALICE)
             .apply(new DelegationTokenRecord().tokenId("id").owner("User:alice").expirationTimestamp(1));
     private static final ServerMechanism PLAIN_SERVER = new PlainServer(Map.of("alice", PASSWORD));
     private static final ServerMechanism SCRAM_SERVER =
-            new ScramServer(Scram.SHA_256, () -> IMAGE, SECRET, () -> 0, () -> new byte[] {42});
+            new ScramServer(ScramAlgorithm.SHA_256, () -> IMAGE, SECRET, () -> 0, () -> new byte[] {42});
     private static final ServerMechanism OAUTH_SERVER = unsignedTokens();
     private static final GuardedListener LISTENER = new GuardedListener(Map.of("connections.max.reauth.ms", "1000"));
 
@@ -273,7 +274,7 @@ enum Target {
         LISTENER.pass(100);
         LISTENER.disconnectAll();
         for (var request : LISTENER.handled()) {
-            assertNotEquals(Principal.ANONYMOUS, request.principal());
+            assertNotEquals(ClientPrincipal.ANONYMOUS, request.principal());
             assertTrue(text(input).contains("\0" + request.principal().name() + "\0" + PASSWORD));
         }
         LISTENER.forget();

@@ -26,7 +26,7 @@ class EndGapTest extends ScriptedMirror {
         source.epochs.putAll(Map.of(2, 7L, 4, 20L, 6, 20L));
         source.end = 20;
         start();
-        try (var log = CapturedLog.of(Mirrors.class.getName())) {
+        try (var log = CapturedLog.of(MirrorManager.class.getName())) {
             pass(10_000);
             assertEquals(1, log.lines("offsets 5 to 19 of t-0").size(), log.lines()::toString);
         }

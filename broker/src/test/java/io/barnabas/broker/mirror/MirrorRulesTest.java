@@ -38,12 +38,12 @@ class MirrorRulesTest {
                 .records(RecordBytes.of(SourceBatches.join(List.of(batches))));
     }
 
-    private static Verdict.Append appended(Position at, PartitionData data) {
-        return assertInstanceOf(Verdict.Append.class, RULES.judge(at, data));
+    private static MirrorVerdict.Append appended(Position at, PartitionData data) {
+        return assertInstanceOf(MirrorVerdict.Append.class, RULES.judge(at, data));
     }
 
-    private static void assertStops(String words, Verdict verdict) {
-        var reason = assertInstanceOf(Verdict.Stop.class, verdict).reason();
+    private static void assertStops(String words, MirrorVerdict verdict) {
+        var reason = assertInstanceOf(MirrorVerdict.Stop.class, verdict).reason();
         assertTrue(reason.contains(words), reason);
     }
 
@@ -53,7 +53,7 @@ class MirrorRulesTest {
         var second = batch(20, 1, 4);
         for (int bytes = 0; bytes < second.remaining(); bytes++) {
             var append = appended(AT_10, answer(21, first, second.slice(0, bytes)));
-            assertEquals(new Verdict.Append(first, -1, 3, 1_000), append);
+            assertEquals(new MirrorVerdict.Append(first, -1, 3, 1_000), append);
         }
         assertEquals(4, appended(AT_10, answer(21, first, second)).lastEpoch());
     }
@@ -66,7 +66,7 @@ class MirrorRulesTest {
                 .partitionLeaderEpoch(3)
                 .build();
         var data = answer(31, empty, batch(30, 1, -1));
-        assertEquals(new Verdict.Append(data.records().buffer(), -1, -1, 1_000), appended(AT_10, data));
+        assertEquals(new MirrorVerdict.Append(data.records().buffer(), -1, -1, 1_000), appended(AT_10, data));
         assertEquals(-1, appended(EMPTY, data).restartAt());
     }
 
@@ -89,7 +89,7 @@ class MirrorRulesTest {
         for (long id : new long[] {0, FIRST_PRODUCER - 1, FIRST_PRODUCER, last, last + 1}) {
             var builder = new RecordBatchBuilder().baseOffset(10).partitionLeaderEpoch(3);
             var verdict = RULES.judge(AT_10, answer(11, SourceBatches.fill(builder.producer(id, (short) 0, 0), 1)));
-            assertEquals(id == FIRST_PRODUCER || id == last, verdict instanceof Verdict.Stop, "id " + id);
+            assertEquals(id == FIRST_PRODUCER || id == last, verdict instanceof MirrorVerdict.Stop, "id " + id);
         }
     }
 
@@ -103,7 +103,7 @@ class MirrorRulesTest {
     void aDamagedHeaderIsFetchedAgain() {
         for (var damaged :
                 List.of(batch(10, 1, 3).putInt(8, -12), batch(10, 1, 3).put(16, (byte) 7))) {
-            assertInstanceOf(Verdict.Wait.class, RULES.judge(AT_10, answer(11, damaged)));
+            assertInstanceOf(MirrorVerdict.Wait.class, RULES.judge(AT_10, answer(11, damaged)));
         }
     }
 
@@ -143,11 +143,11 @@ class MirrorRulesTest {
     @Test
     void theRangeTellsRetentionFromLoss() {
         var refused = new PartitionData().errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code());
-        assertEquals(new Verdict.AskForRange(), RULES.judge(AT_10, refused));
-        assertEquals(new Verdict.Jump(50), RULES.judgeRange(AT_10, 50, 60, 1));
-        assertEquals(new Verdict.Jump(10), RULES.judgeRange(AT_10, 10, 60, 1));
+        assertEquals(new MirrorVerdict.AskForRange(), RULES.judge(AT_10, refused));
+        assertEquals(new MirrorVerdict.Jump(50), RULES.judgeRange(AT_10, 50, 60, 1));
+        assertEquals(new MirrorVerdict.Jump(10), RULES.judgeRange(AT_10, 10, 60, 1));
         assertStops("from offset 8 to 9", RULES.judgeRange(AT_10, 0, 8, 1));
-        assertInstanceOf(Verdict.Wait.class, RULES.judgeRange(AT_10, 0, 60, 2));
+        assertInstanceOf(MirrorVerdict.Wait.class, RULES.judgeRange(AT_10, 0, 60, 2));
         assertStops("of leader epoch 3", RULES.judgeRange(AT_10, 0, 60, 3));
         assertStops("should begin at offset 99", RULES.judgeRange(new Position(99, -1, 0, -1, true), 0, 60, 1));
     }
@@ -166,14 +166,15 @@ class MirrorRulesTest {
     void theMetadataMustShowTheSameTopic() {
         var topic = new MetadataResponseTopic().name("t").topicId(ID);
         var partition = new MetadataResponsePartition().leaderId(2).leaderEpoch(3);
-        assertEquals(new Verdict.FetchFrom(2, 3), RULES.locate(topic, partition, 3));
+        assertEquals(new MirrorVerdict.FetchFrom(2, 3), RULES.locate(topic, partition, 3));
         assertStops("records of epoch 4", RULES.locate(topic, partition, 4));
         assertStops("no longer has t-0", RULES.locate(topic, null, 3));
-        assertInstanceOf(Verdict.Wait.class, RULES.locate(topic, new MetadataResponsePartition().leaderId(-1), 3));
-        assertInstanceOf(Verdict.Wait.class, RULES.locate(topic.topicId(Uuid.ZERO), partition, 3));
+        assertInstanceOf(
+                MirrorVerdict.Wait.class, RULES.locate(topic, new MetadataResponsePartition().leaderId(-1), 3));
+        assertInstanceOf(MirrorVerdict.Wait.class, RULES.locate(topic.topicId(Uuid.ZERO), partition, 3));
         assertStops("created again", RULES.locate(topic.topicId(new Uuid(3, 4)), partition, 3));
         topic.errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
-        assertInstanceOf(Verdict.Wait.class, RULES.locate(topic, null, 3));
+        assertInstanceOf(MirrorVerdict.Wait.class, RULES.locate(topic, null, 3));
         topic.errorCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
         assertStops("was deleted", RULES.locate(topic, null, 3));
     }

@@ -38,7 +38,7 @@ abstract class ScriptedMirror {
     private final Cluster cluster = Cluster.withoutReplicas(1, "target");
     final List<StopMirrorRequest> stops = new ArrayList<>();
     private HandRunPartitions partitions;
-    Mirrors mirrors;
+    MirrorManager mirrors;
 
     MirroredTopic topic = topicWith(ID.topicId());
     List<Integer> replicas = List.of(1);
@@ -48,7 +48,7 @@ abstract class ScriptedMirror {
     @BeforeEach
     void open(@TempDir Path directory) {
         partitions = new HandRunPartitions(directory);
-        mirrors = new Mirrors(new MirrorContext(
+        mirrors = new MirrorManager(new MirrorContext(
                 cluster,
                 partitions.partitions(),
                 (context, request) -> {

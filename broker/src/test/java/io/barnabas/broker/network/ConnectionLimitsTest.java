@@ -7,8 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
+import io.barnabas.broker.network.admission.LoginQueue;
+import io.barnabas.broker.network.memory.FrameReservation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -16,7 +19,6 @@ import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.Ordering;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.message.ApiKey;
@@ -122,9 +124,9 @@ class ConnectionLimitsTest {
     @Test
     void nodesSendRequestsWhileClientsUseAllTheirMemory() {
         limits.interBrokerListener("PLAINTEXT", true);
-        var taken = new ArrayList<Reservation>();
+        var taken = new ArrayList<FrameReservation>();
         while (!limits.memory().isScarce()) {
-            taken.add(limits.memory().whole(Principal.ANONYMOUS.text(), 20_000, () -> {}));
+            taken.add(limits.memory().whole(ClientPrincipal.ANONYMOUS.text(), 20_000, () -> {}));
         }
         var client = connect(limits, "PLAINTEXT");
         var broker = connect(limits, "PLAINTEXT");
@@ -134,7 +136,7 @@ class ConnectionLimitsTest {
         assertTrue(answers(broker, BROKER, 30_000));
         assertTrue(answers(connect(limits.ofController(), "CONTROLLER"), CLIENT, 30_000));
 
-        taken.forEach(Reservation::release);
+        taken.forEach(FrameReservation::release);
         assertTrue(hasAnswer(client));
     }
 
@@ -179,7 +181,7 @@ class ConnectionLimitsTest {
         new ConnectionPipeline(
                         settings,
                         of,
-                        Guards.NONE,
+                        ListenerGuards.NONE,
                         new RequestQueue(Runnable::run),
                         registry,
                         new FailureLog(),

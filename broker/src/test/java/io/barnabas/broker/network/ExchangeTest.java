@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
+import io.barnabas.broker.network.memory.FrameReservation;
+import io.barnabas.broker.network.memory.MessageMemory;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Connection;
@@ -95,7 +97,7 @@ class ExchangeTest {
                 new Waiting(api),
                 new Declaration(Access.FOR_ALL, Cost.PER_BYTE, Ordering.ONE_AT_A_TIME),
                 new WireReader(bytes),
-                new Frame(buffer, Reservation.NONE));
+                new Frame(buffer, FrameReservation.NONE));
         return new Exchange(request, heap, () -> {}, 0);
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import io.barnabas.broker.network.socket.GatheredRegion;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.protocol.wire.FileSource;
 import io.barnabas.protocol.wire.RecordBytes;

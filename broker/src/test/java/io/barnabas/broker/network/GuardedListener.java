@@ -13,15 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.client.ApiVersionsHandler;
 import io.barnabas.broker.handler.client.Features;
 import io.barnabas.broker.handler.security.SaslHandlers;
+import io.barnabas.broker.network.admission.LoginQueue;
 import io.barnabas.broker.network.tls.NodeTls;
-import io.barnabas.broker.quota.Quotas;
+import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Connection;
@@ -34,12 +34,13 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.security.sasl.LoginCounts;
-import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.security.sasl.SaslListeners;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.HeartbeatResponse;
 import io.barnabas.protocol.message.ResponseHeader;
@@ -74,7 +75,7 @@ public final class GuardedListener implements AutoCloseable {
     private final List<RequestContext> handled = new ArrayList<>();
     private final UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(false, true);
     private final List<Client> clients = new ArrayList<>();
-    private final Logins logins;
+    private final SaslListeners logins;
     private final ConnectionPipeline pipeline;
     /** What the handler of Heartbeat returns. */
     CompletableFuture<HeartbeatResponse> heartbeat = CompletableFuture.completedFuture(new HeartbeatResponse());
@@ -82,7 +83,7 @@ public final class GuardedListener implements AutoCloseable {
     long nowMs = 1_000_000;
 
     public GuardedListener(Map<String, String> overrides) {
-        logins = Logins.of(config(overrides), new Telemetry(), () -> nowMs);
+        logins = SaslListeners.of(config(overrides), new Telemetry(), () -> nowMs);
         limits = new ConnectionLimits(
                 Integer.MAX_VALUE,
                 NetworkSettings.DEFAULTS.requestMaxBytes(),
@@ -98,7 +99,7 @@ public final class GuardedListener implements AutoCloseable {
         pipeline = new ConnectionPipeline(
                 NetworkSettings.DEFAULTS,
                 limits,
-                new Guards(NodeTls.NONE, logins, Quotas.NONE),
+                new ListenerGuards(NodeTls.NONE, logins, QuotaManager.NONE),
                 new RequestQueue(requestThreads::add),
                 new HandlerRegistry(handlers, new OnlyTheNode()),
                 new FailureLog(),
@@ -118,7 +119,7 @@ public final class GuardedListener implements AutoCloseable {
                 "sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256"));
         values.put(
                 "listener.name.sasl.plain.sasl.jaas.config",
-                Jaas.PLAIN_MODULE
+                JaasLookup.PLAIN_MODULE
                         + " required user_alice=\"P\" user_bob=\"P\" user_node=\"P\";".replace("P", PASSWORD));
         values.putAll(overrides);
         return BrokerConfig.of(values);
@@ -323,12 +324,12 @@ public final class GuardedListener implements AutoCloseable {
     private static final class OnlyTheNode implements Authorizer {
         @Override
         public boolean allows(
-                RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+                RequestContext context, AclOperation operation, ResourceType type, String name, boolean audited) {
             return allowsAny(context, operation, type);
         }
 
         @Override
-        public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
+        public boolean allowsAny(RequestContext context, AclOperation operation, ResourceType type) {
             return context.principal().name().equals("node");
         }
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.barnabas.broker.job.Job;
+import io.barnabas.broker.job.IoJob;
 import io.barnabas.storage.testing.Wait;
 import io.netty.channel.EventLoop;
 import org.junit.jupiter.api.AfterEach;
@@ -125,7 +125,7 @@ class IoThreadsTest {
         return job;
     }
 
-    private static final class Noted implements Job {
+    private static final class Noted implements IoJob {
         private final long expectedNanos;
         private final Runnable work;
         private final CompletableFuture<String> place = new CompletableFuture<>();

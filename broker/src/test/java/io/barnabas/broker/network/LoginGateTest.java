@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-import io.barnabas.broker.client.security.Scram;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.ScramLogin;
@@ -53,7 +53,7 @@ class LoginGateTest {
         assertEquals(new SaslAuthenticateResponse().sessionLifetimeMs(SESSION_MS), client.logIn("alice"));
         assertNotNull(client.call(REQUEST, 0));
         var context = listener.handled().get(0);
-        assertEquals(Principal.user("alice", Principal.Proof.CREDENTIALS), context.principal());
+        assertEquals(ClientPrincipal.user("alice", ClientPrincipal.Proof.CREDENTIALS), context.principal());
         assertEquals("app", context.connection().softwareName());
         assertEquals(1, listener.counts().successful().sum());
     }
@@ -229,7 +229,8 @@ class LoginGateTest {
                 .tokenId("id")
                 .owner("User:alice")
                 .expirationTimestamp(listener.nowMs + 5_000));
-        var scram = new ScramLogin(Scram.SHA_256, "id", new TokenSecret("key").password("id"), ",tokenauth=true");
+        var scram =
+                new ScramLogin(ScramAlgorithm.SHA_256, "id", new TokenSecret("key").password("id"), ",tokenauth=true");
         client.call(handshake("SCRAM-SHA-256"), 1);
         assertEquals(5_000, say(scram.last(say(scram.first()).authBytes())).sessionLifetimeMs());
         assertNotNull(client.call(REQUEST, 0));

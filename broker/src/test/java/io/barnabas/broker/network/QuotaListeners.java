@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-import io.barnabas.broker.client.access.Operation;
+import io.barnabas.broker.network.admission.LoginQueue;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.quota.HandRunQuotas;
 import io.barnabas.broker.request.Access;
@@ -27,8 +27,9 @@ import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.security.sasl.SaslListeners;
 import io.barnabas.broker.testing.RawClient;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ResponseHeader;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -84,7 +85,7 @@ final class QuotaListeners implements AutoCloseable {
         new ConnectionPipeline(
                         NetworkSettings.DEFAULTS,
                         listener.equals("CONTROLLER") ? limits.ofController() : limits,
-                        new Guards(NodeTls.NONE, Logins.NONE, node.quotas),
+                        new ListenerGuards(NodeTls.NONE, SaslListeners.NONE, node.quotas),
                         new RequestQueue(Runnable::run),
                         registry,
                         new FailureLog(),
@@ -186,13 +187,13 @@ final class QuotaListeners implements AutoCloseable {
     private static final class NodesByAddress implements Authorizer {
         @Override
         public boolean allows(
-                RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+                RequestContext context, AclOperation operation, ResourceType type, String name, boolean audited) {
             return allowsAny(context, operation, type);
         }
 
         @Override
-        public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
-            return operation != Operation.CLUSTER_ACTION
+        public boolean allowsAny(RequestContext context, AclOperation operation, ResourceType type) {
+            return operation != AclOperation.CLUSTER_ACTION
                     || context.clientAddress().getHostAddress().equals(OF_NODES);
         }
     }

@@ -52,7 +52,10 @@ class RequestOrderIT {
 
     private final IoThreads threads = new IoThreads("io", 1);
     private final NetworkServer server = new NetworkServer(
-            threads, NetworkSettings.DEFAULTS, new ConnectionLimits(Integer.MAX_VALUE, System::nanoTime), Guards.NONE);
+            threads,
+            NetworkSettings.DEFAULTS,
+            new ConnectionLimits(Integer.MAX_VALUE, System::nanoTime),
+            ListenerGuards.NONE);
     private final Held produce = new Held(ApiKey.PRODUCE, Cost.PER_BYTE, Ordering.OVERLAPPING);
     private final Held heartbeat = new Held(ApiKey.HEARTBEAT, Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
     private final Held metadata = new Held(ApiKey.METADATA, Cost.HIGH, Ordering.ONE_AT_A_TIME);

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.network.admission.LoginQueue;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -33,7 +34,7 @@ public final class SimulatedListener {
         pipeline = new ConnectionPipeline(
                 NetworkSettings.DEFAULTS,
                 new ConnectionLimits(Integer.MAX_VALUE, nanoTime),
-                Guards.NONE,
+                ListenerGuards.NONE,
                 new RequestQueue(requestThreads),
                 registry,
                 new FailureLog(),

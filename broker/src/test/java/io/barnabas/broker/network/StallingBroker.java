@@ -55,7 +55,8 @@ final class StallingBroker {
     private final WheelTimer timer = new WheelTimer();
     private final IoThreads threads = new IoThreads("io", 1);
     private final List<DaemonThreads> pools = new ArrayList<>();
-    private final NetworkServer network = new NetworkServer(threads, NetworkSettings.DEFAULTS, limits, Guards.NONE);
+    private final NetworkServer network =
+            new NetworkServer(threads, NetworkSettings.DEFAULTS, limits, ListenerGuards.NONE);
     private final LogStore logs;
     private final Partitions partitions;
     private volatile IntPredicate stalled = partition -> false;

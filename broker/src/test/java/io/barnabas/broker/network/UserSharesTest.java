@@ -11,8 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.network.admission.LoginQueue;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
@@ -20,7 +22,6 @@ import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.Ordering;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.message.ApiKey;
@@ -54,7 +55,7 @@ class UserSharesTest {
     private final ConnectionPipeline pipeline = new ConnectionPipeline(
             NetworkSettings.DEFAULTS,
             limits,
-            Guards.NONE,
+            ListenerGuards.NONE,
             new RequestQueue(requestThreads::add),
             new HandlerRegistry(
                     List.of(
@@ -166,7 +167,7 @@ class UserSharesTest {
 
     private static Connection connectionOf(String user) {
         var connection = new Connection(1, "L", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
-        connection.authenticatedAs(Principal.user(user, Principal.Proof.CREDENTIALS));
+        connection.authenticatedAs(ClientPrincipal.user(user, ClientPrincipal.Proof.CREDENTIALS));
         return connection;
     }
 

@@ -77,7 +77,7 @@ class HandOversModelTest {
     @Test
     void metadataIsShownAfterItsChangesAndNotBefore() {
         Interleavings.check(threads -> {
-            var settling = new Settling((delayMs, task) -> () -> true);
+            var settling = new MetadataBarrier((delayMs, task) -> () -> true);
             var changes = new AtomicInteger();
             var shownAfter = new AtomicInteger();
             threads.execute(settling.counting(changes::incrementAndGet));
@@ -91,7 +91,7 @@ class HandOversModelTest {
     void anAlarmThatIsCancelledTooLateEndsNoOtherWait() {
         Interleavings.check(threads -> {
             var alarm = new AtomicReference<Runnable>();
-            var settling = new Settling((delayMs, task) -> {
+            var settling = new MetadataBarrier((delayMs, task) -> {
                 alarm.compareAndSet(null, task);
                 return () -> false;
             });

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.metadata.image.QuotaEntity;
@@ -158,7 +158,7 @@ class ClientMeterTest {
 
     @Test
     void inventedClientIdsTakeBoundedMemoryAndPushOutNoUser() {
-        var pots = new Pots(QuotaType.PRODUCE, new Windows(11, 1_000), () -> 0);
+        var pots = new QuotaUsages(QuotaType.PRODUCE, new QuotaWindows(11, 1_000), () -> 0);
         pots.use(Map.of(user("alice"), Map.of(PRODUCE, 1.0), client(null), Map.of(PRODUCE, 1.0)));
         pots.share("alice", "app").pot().add(100, 1);
         for (int id = 0; id < 2 * RecentlyUsed.MAX_KEYS; id++) {
@@ -211,7 +211,7 @@ class ClientMeterTest {
         return node.quotas.clients();
     }
 
-    private Pause produce(String user, String clientId, int bytes) {
+    private ThrottleTime produce(String user, String clientId, int bytes) {
         return meter().produced(request(user, clientId, ApiKey.PRODUCE, 9), bytes);
     }
 
@@ -222,7 +222,7 @@ class ClientMeterTest {
     private static RequestContext request(String user, String clientId, ApiKey api, int version) {
         var connection =
                 new Connection(1, "EXTERNAL", InetAddress.getLoopbackAddress(), Runnable::run, Authorizer.ALLOW_ALL);
-        connection.authenticatedAs(Principal.user(user, Principal.Proof.CREDENTIALS));
+        connection.authenticatedAs(ClientPrincipal.user(user, ClientPrincipal.Proof.CREDENTIALS));
         return new RequestContext(connection, api, (short) version, 1, clientId);
     }
 }

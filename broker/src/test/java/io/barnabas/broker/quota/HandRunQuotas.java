@@ -15,7 +15,7 @@ import io.barnabas.protocol.wire.ApiMessage;
 public final class HandRunQuotas {
     public final Telemetry telemetry = new Telemetry();
     public final HandRunNames names = new HandRunNames();
-    public final Quotas quotas;
+    public final QuotaManager quotas;
     private final BrokerConfig config;
     private MetadataImage image = MetadataImage.EMPTY;
     private long nowMs;
@@ -37,7 +37,7 @@ public final class HandRunQuotas {
                 "listeners", "EXTERNAL://127.0.0.1:9092,INTERNAL://127.0.0.1:9094"));
         all.putAll(settings);
         config = BrokerConfig.of(all);
-        quotas = new Quotas(config, telemetry, () -> nowMs, names);
+        quotas = new QuotaManager(config, telemetry, () -> nowMs, names);
     }
 
     public long nanoTime() {

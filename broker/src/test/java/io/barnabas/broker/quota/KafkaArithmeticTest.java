@@ -23,7 +23,7 @@ class KafkaArithmeticTest {
     void rate(int count, long lengthMs) {
         var config = config(count, lengthMs);
         var theirs = new Rate();
-        var ours = new SampledRate(new Windows(count, lengthMs));
+        var ours = new SampledRate(new QuotaWindows(count, lengthMs));
         var random = new SplittableRandom(count);
         int throttled = 0;
         long now = START_MS;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.partition.Mirroring;
+import io.barnabas.broker.partition.MirrorReplica;
 import io.barnabas.broker.partition.WriteMode;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.record.RecordBatchBuilder;
@@ -67,7 +67,7 @@ class MirroredReplicationTest {
         return stored(offset, epoch, batch.build());
     }
 
-    private void onLeader(int broker, BiConsumer<Mirroring, Consumer<String>> change) {
+    private void onLeader(int broker, BiConsumer<MirrorReplica, Consumer<String>> change) {
         var partition = cluster.node(broker).partition();
         var refusal = new CompletableFuture<String>();
         partition.worker().execute(() -> change.accept(partition.mirroring(), refusal::complete));

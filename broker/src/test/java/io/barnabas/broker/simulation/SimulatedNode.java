@@ -30,7 +30,7 @@ import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.handler.controller.MetadataFeedHandler;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.peer.Lifelines;
-import io.barnabas.broker.security.acl.Acls;
+import io.barnabas.broker.security.acl.EnforcedAcls;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.MetadataNode.Lead;
 import io.barnabas.metadata.controller.CommittedMetadata;
@@ -59,7 +59,7 @@ final class SimulatedNode {
     private Controller controller;
 
     private final BrokerServer broker;
-    private final Acls acls;
+    private final EnforcedAcls acls;
     private final CommittedMetadata metadata = new CommittedMetadata();
     private Lead lead = new Lead(Lead.NOBODY, -1);
     private boolean joined;
@@ -92,7 +92,7 @@ final class SimulatedNode {
         process = new SimulatedProcess(network, config.nodeId(), disk);
         network.started(process);
         var telemetry = new Telemetry();
-        acls = Acls.of(config, telemetry, events);
+        acls = EnforcedAcls.of(config, telemetry, events);
         metadata.listen(acls::apply);
         broker = new BrokerServer(config, process, telemetry, acls.authorizer());
         broker.openLogs(identity, () -> diskIsGone = true);

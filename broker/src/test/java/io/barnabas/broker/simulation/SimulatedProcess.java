@@ -15,7 +15,7 @@ import io.barnabas.broker.BrokerEnvironment;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
-import io.barnabas.broker.job.Jobs;
+import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.network.SimulatedListener;
 import io.barnabas.broker.pattern.PatternQueue;
 import io.barnabas.broker.peer.Peers;
@@ -172,7 +172,7 @@ final class SimulatedProcess implements BrokerEnvironment {
     }
 
     @Override
-    public Jobs ioThreads() {
+    public IoJobExecutor ioThreads() {
         return this::soon;
     }
 

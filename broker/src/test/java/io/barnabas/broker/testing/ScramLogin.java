@@ -3,7 +3,7 @@ package io.barnabas.broker.testing;
 import java.util.Base64;
 import java.util.function.UnaryOperator;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -14,10 +14,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param user as it stands in the message
  * @param extensions each begins with a comma
  */
-public record ScramLogin(Scram scram, String user, String password, String extensions) {
+public record ScramLogin(ScramAlgorithm scram, String user, String password, String extensions) {
     public static final String NONCE = "fyko+d2lbbFgONRv9qkxdawL";
 
-    public ScramLogin(Scram scram, String user, String password) {
+    public ScramLogin(ScramAlgorithm scram, String user, String password) {
         this(scram, user, password, "");
     }
 

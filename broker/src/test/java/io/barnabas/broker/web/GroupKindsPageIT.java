@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.ShareOffsets;
+import io.barnabas.broker.client.ShareGroupOffsets;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.ManualClassicMember;
 import io.barnabas.broker.testing.ManualShareMember;
@@ -99,7 +99,7 @@ class GroupKindsPageIT {
     @Test
     void aShareGroupShowsItsLocksAndKeepsItsLagWithoutMembers() throws Exception {
         try (var client = new Client(List.of(HostPort.parse(broker.bootstrapServers())), "admin", 60_000, 60_000)) {
-            new ShareOffsets(client, "workers").alter(Map.of(new TopicPartition(TOPIC, 0), 2L));
+            new ShareGroupOffsets(client, "workers").alter(Map.of(new TopicPartition(TOPIC, 0), 2L));
         }
         var series = "barnabas_sharegroup_lag{sharegroup='workers',topic='jobs',partition='0',}";
         assertMetric(series, 8);
@@ -163,7 +163,7 @@ class GroupKindsPageIT {
             for (int partition = 0; partition < 5; partition++) {
                 offsets.put(new TopicPartition("wide", partition), 0L);
             }
-            new ShareOffsets(client, "many").alter(offsets);
+            new ShareGroupOffsets(client, "many").alter(offsets);
             assertMetric("barnabas_sharegroup_lag_omitted", (double) (others + 2));
             await().atMost(Duration.ofMinutes(1)).until(GroupKindsPageIT::shareSeries, count -> count == 3);
             new GroupAdmin(client).delete("many");

@@ -25,7 +25,7 @@ import io.barnabas.broker.telemetry.AdminEndpoint;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.TestBroker;
-import io.barnabas.broker.web.Budget.Limits;
+import io.barnabas.broker.web.ReadBudget.Limits;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;

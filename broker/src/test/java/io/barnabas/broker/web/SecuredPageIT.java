@@ -305,7 +305,7 @@ class SecuredPageIT {
         var ending = logIn("carol:first");
         var outdated = logIn("carol:first");
         assertEquals(200, statusIn(ending));
-        send("POST", url + "/api/logout", Visitors.SESSION, ending);
+        send("POST", url + "/api/logout", VisitorAuthenticator.SESSION, ending);
         assertEquals(401, statusIn(ending));
         assertEquals(200, statusIn(outdated));
         setPassword("carol", "second");
@@ -316,13 +316,15 @@ class SecuredPageIT {
     }
 
     private static String logIn(String login) throws Exception {
-        var answer = send("POST", url + "/api/login", "Authorization", basic(login), Visitors.SESSION, "none");
+        var answer =
+                send("POST", url + "/api/login", "Authorization", basic(login), VisitorAuthenticator.SESSION, "none");
         assertEquals(200, answer.statusCode(), answer::body);
         return answer.body().replaceAll(".*\"(\\w{64})\".*", "$1");
     }
 
     private static int statusIn(String session) throws Exception {
-        return send("GET", url + "/api/topics", Visitors.SESSION, session).statusCode();
+        return send("GET", url + "/api/topics", VisitorAuthenticator.SESSION, session)
+                .statusCode();
     }
 
     @Test
@@ -365,7 +367,7 @@ class SecuredPageIT {
 
     @Test
     void theLogNamesOnlyUsersThatExist() throws Exception {
-        try (var log = CapturedLog.of(Visitors.class.getName())) {
+        try (var log = CapturedLog.of(VisitorAuthenticator.class.getName())) {
             assertEquals(401, getAs("typed-password:x", "/api/topics").statusCode());
             assertEquals(401, getAs("alice:wrong", "/api/topics").statusCode());
             assertEquals(2, log.lines("Failed authentication").size());
@@ -396,16 +398,27 @@ class SecuredPageIT {
                 assertTrue(refusal.body().contains("admin.page.listener.name"), refusal.body());
                 assertEquals(
                         403,
-                        send("POST", login, "Authorization", token, Visitors.SESSION, "none", proxy, "192.0.2.7")
+                        send(
+                                        "POST",
+                                        login,
+                                        "Authorization",
+                                        token,
+                                        VisitorAuthenticator.SESSION,
+                                        "none",
+                                        proxy,
+                                        "192.0.2.7")
                                 .statusCode());
 
-                var session = send("POST", login, "Authorization", token, Visitors.SESSION, "none")
+                var session = send("POST", login, "Authorization", token, VisitorAuthenticator.SESSION, "none")
                         .body()
                         .replaceAll(".*:\"|\"}", "");
-                assertEquals(200, send("GET", topics, Visitors.SESSION, session).statusCode());
+                assertEquals(
+                        200,
+                        send("GET", topics, VisitorAuthenticator.SESSION, session)
+                                .statusCode());
                 assertEquals(
                         403,
-                        send("GET", topics, Visitors.SESSION, session, proxy, "192.0.2.7")
+                        send("GET", topics, VisitorAuthenticator.SESSION, session, proxy, "192.0.2.7")
                                 .statusCode());
             }
         }

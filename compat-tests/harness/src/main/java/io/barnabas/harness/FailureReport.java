@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * @param selector the class, or the class and method, as {@code bin/test} takes them
  * @param logs the output of the test's JVM, and of its processes
  */
-record FailureReport(String title, String selector, Throwable failure, List<Path> logs, Optional<Rotation> rotation) {
+record FailureReport(
+        String title, String selector, Throwable failure, List<Path> logs, Optional<RotationShare> rotation) {
     private static final int LINES_OF_A_MESSAGE = 20;
     private static final int CHARACTERS_OF_A_LINE = 600;
     private static final int OWN_FRAMES = 5;

@@ -18,7 +18,9 @@ public record SeedRange(long first, int count) {
      * @param inCi how many it runs in CI, where each commit has seeds of its own
      */
     public static SeedRange many(long first, int count, int inCi) {
-        return Rotation.current().map(rotation -> of(rotation.seed(), inCi)).orElseGet(() -> of(first, count));
+        return RotationShare.current()
+                .map(rotation -> of(rotation.seed(), inCi))
+                .orElseGet(() -> of(first, count));
     }
 
     public LongStream stream() {

@@ -86,7 +86,7 @@ public final class TestReporter implements TestExecutionListener {
         var title = TestNames.simple(className) + ": " + test.getDisplayName();
         System.out.println("FAILED " + title);
         failure.printStackTrace(System.out);
-        console.println(new FailureReport(title, selector, failure, logs, Rotation.current()).text());
+        console.println(new FailureReport(title, selector, failure, logs, RotationShare.current()).text());
     }
 
     private void endClass(String className) {

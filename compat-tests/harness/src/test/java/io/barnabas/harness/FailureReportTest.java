@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class FailureReportTest {
-    private static List<String> lines(Throwable failure, Optional<Rotation> rotation) {
+    private static List<String> lines(Throwable failure, Optional<RotationShare> rotation) {
         return new FailureReport("AIT: b()", "AIT#b", failure, List.of(Path.of("a.log")), rotation)
                 .text()
                 .lines()
@@ -29,7 +29,7 @@ class FailureReportTest {
                         "  java.io.IOException: no space",
                         "  log: a.log",
                         "  again: bin/test 'AIT#b' -Drotation=2-ff -Dseed=17"),
-                lines(failure, Optional.of(new Rotation(2, 255))));
+                lines(failure, Optional.of(new RotationShare(2, 255))));
     }
 
     @Test

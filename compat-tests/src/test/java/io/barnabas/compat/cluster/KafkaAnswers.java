@@ -11,14 +11,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-import io.barnabas.harness.Rotation;
+import io.barnabas.harness.RotationShare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What Apache Kafka has answered to the scenarios of one test class. Most runs read it from files, which only
- * {@code bin/record-kafka} writes. A CI run asks a running Kafka again for the classes of its {@link Rotation}, and fails
+ * {@code bin/record-kafka} writes. A CI run asks a running Kafka again for the classes of its {@link RotationShare}, and fails
  * if the files are no longer true.
  */
 public final class KafkaAnswers {
@@ -58,7 +58,7 @@ public final class KafkaAnswers {
     public static KafkaAnswers of(Class<?> test) {
         var name = test.getSimpleName();
         var mode = Mode.valueOf(System.getProperty("kafka.answers", "replay").toUpperCase(Locale.ROOT));
-        boolean isItsTurn = Rotation.current()
+        boolean isItsTurn = RotationShare.current()
                 .filter(rotation -> rotation.includes(IN_ROTATION + name))
                 .isPresent();
         var version = Objects.requireNonNull(System.getProperty("kafka.version"), "Maven sets kafka.version");

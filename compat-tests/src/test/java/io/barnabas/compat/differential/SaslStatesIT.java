@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.security.Jaas;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.JaasLookup;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.ScramLogin;
 import io.barnabas.compat.cluster.BrokerPair;
@@ -56,7 +56,7 @@ class SaslStatesIT {
     private static final String BEARER = "OAUTHBEARER";
     private static final String CLOSED = "closed";
     private static final String GOOD = "|alice|secret";
-    private static final ScramLogin ALICE = new ScramLogin(Scram.SHA_256, "alice", "secret");
+    private static final ScramLogin ALICE = new ScramLogin(ScramAlgorithm.SHA_256, "alice", "secret");
     /** Sessions of this listener end: after an hour for PLAIN and SCRAM-SHA-256, and at once for SCRAM-SHA-512. */
     private static final String RENEWING = "RENEWING";
 
@@ -66,16 +66,16 @@ class SaslStatesIT {
 
     @BeforeAll
     static void start(@TempDir Path home) {
-        var users = Jaas.PLAIN_MODULE + " required user_alice=\"secret\" user_bob=\"secret\";";
+        var users = JaasLookup.PLAIN_MODULE + " required user_alice=\"secret\" user_bob=\"secret\";";
         var settings = new LinkedHashMap<String, String>();
         settings.put("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER");
         for (var listener : List.of("listener.name.lasting.", "listener.name.renewing.")) {
             settings.put(listener + "plain.sasl.jaas.config", users);
-            settings.put(listener + "scram-sha-256.sasl.jaas.config", Jaas.SCRAM_MODULE + " required;");
-            settings.put(listener + "scram-sha-512.sasl.jaas.config", Jaas.SCRAM_MODULE + " required;");
+            settings.put(listener + "scram-sha-256.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;");
+            settings.put(listener + "scram-sha-512.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;");
             settings.put(
                     listener + "oauthbearer.sasl.jaas.config",
-                    Jaas.OAUTH_MODULE + " required unsecuredLoginStringClaim_sub=\"broker\";");
+                    JaasLookup.OAUTH_MODULE + " required unsecuredLoginStringClaim_sub=\"broker\";");
         }
         settings.put("listener.name.renewing.connections.max.reauth.ms", "3600000");
         settings.put("listener.name.renewing.scram-sha-512.connections.max.reauth.ms", "1");
@@ -179,7 +179,7 @@ class SaslStatesIT {
                 "with an unknown mechanism",
                 c -> c.logIn(GOOD).handshake("GSSAPI", 1).work());
         cases.put("and giving up", c -> c.logIn(GOOD).handshake(PLAIN, 1).work().work());
-        cases.put("not at all", c -> c.scram(new ScramLogin(Scram.SHA_512, "alice", "secret"), nonce -> nonce)
+        cases.put("not at all", c -> c.scram(new ScramLogin(ScramAlgorithm.SHA_512, "alice", "secret"), nonce -> nonce)
                 .workUntilClosed());
         return compare("loggingInAgain", RENEWING, cases);
     }
@@ -203,7 +203,7 @@ class SaslStatesIT {
     }
 
     private static ScramLogin named(String user) {
-        return new ScramLogin(Scram.SHA_256, user, "guess");
+        return new ScramLogin(ScramAlgorithm.SHA_256, user, "guess");
     }
 
     private static ApiVersionsRequest versions(String software) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.programs.InThisJvm;
-import io.barnabas.harness.Rotation;
+import io.barnabas.harness.RotationShare;
 
 /**
  * The program behind {@code bin/faults}. It causes each fault on each target in a cluster of three nodes, while clients
@@ -81,7 +81,7 @@ public final class FaultMatrix {
     /** With a rotation, these are the named combinations and half of its eighth. The other half is for the other security. */
     private static List<Combination> select(List<String> words, boolean isSecure) {
         var all = Combination.all();
-        var rotation = Rotation.current();
+        var rotation = RotationShare.current();
         var inTurn = new ArrayList<Combination>();
         rotation.ifPresent(turn -> {
             var eighth = turn.eighthOf(all);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.testing.TestAuthority;
@@ -73,13 +73,13 @@ final class FullSecurity implements Security {
         settings.put("listener.name.controller.ssl.client.auth", "required");
         settings.put("sasl.enabled.mechanisms", "PLAIN," + SCRAM);
         settings.put("sasl.mechanism.inter.broker.protocol", SCRAM);
-        settings.put("listener.name.plaintext.scram-sha-256.sasl.jaas.config", jaas(Jaas.SCRAM_MODULE, NODE));
+        settings.put("listener.name.plaintext.scram-sha-256.sasl.jaas.config", jaas(JaasLookup.SCRAM_MODULE, NODE));
         settings.put("listener.name.plaintext.scram-sha-256.connections.max.reauth.ms", SESSION_MS);
         settings.put(
                 "listener.name.plaintext.plain.sasl.jaas.config",
                 Stream.of(User.OPERATOR, User.PROBE, User.IDLER)
                         .map(user -> " user_" + name(user) + "=\"" + PASSWORD + "\"")
-                        .collect(Collectors.joining("", Jaas.PLAIN_MODULE + " required", ";")));
+                        .collect(Collectors.joining("", JaasLookup.PLAIN_MODULE + " required", ";")));
         settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:CN=" + NODE + ";User:" + NODE + ";User:operator");
         return settings;
@@ -96,7 +96,7 @@ final class FullSecurity implements Security {
         var settings = new HashMap<>(trust);
         settings.put("security.protocol", "SASL_SSL");
         settings.put("sasl.mechanism", isPlain ? "PLAIN" : SCRAM);
-        settings.put("sasl.jaas.config", jaas(isPlain ? Jaas.PLAIN_MODULE : Jaas.SCRAM_MODULE, name(user)));
+        settings.put("sasl.jaas.config", jaas(isPlain ? JaasLookup.PLAIN_MODULE : JaasLookup.SCRAM_MODULE, name(user)));
         return settings;
     }
 

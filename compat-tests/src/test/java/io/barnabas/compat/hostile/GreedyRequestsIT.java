@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.compat.differential.Connection;
 import io.barnabas.compat.differential.SampleRequest;
-import io.barnabas.harness.Rotation;
+import io.barnabas.harness.RotationShare;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -70,7 +70,7 @@ class GreedyRequestsIT {
     }
 
     static List<Long> seeds() {
-        return Rotation.sample(List.of(1L, 2L, 3L), 1);
+        return RotationShare.sample(List.of(1L, 2L, 3L), 1);
     }
 
     /** When hoards follow each other, the first fills their pool, which hides what the pool forgets to count. */
@@ -78,7 +78,7 @@ class GreedyRequestsIT {
     @TestFactory
     Stream<DynamicTest> eachHoardAlone() {
         var hoards = StateHoard.all(() -> node.topicId());
-        return Rotation.sample(hoards, HOARDS_IN_CI).stream()
+        return RotationShare.sample(hoards, HOARDS_IN_CI).stream()
                 .filter(hoard -> ONLY.matcher(hoard.name()).find())
                 .map(hoard -> DynamicTest.dynamicTest(hoard.name(), () -> {
                     try (var started = new GreedyNode(home.resolve("node-" + hoards.indexOf(hoard)));
@@ -113,7 +113,7 @@ class GreedyRequestsIT {
             Collections.shuffle(hoards, random);
             hoards.forEach(hoard -> step("hoard " + hoard.name(), () -> System.out.println(hoard.fill(user))));
             step("the other user begins something new", this::assertOtherCanBegin);
-            var inflated = isThorough ? Rotation.sample(samples, REQUESTS_IN_CI) : samples;
+            var inflated = isThorough ? RotationShare.sample(samples, REQUESTS_IN_CI) : samples;
             inflated.forEach(sample -> step("inflate " + sample.name(), () -> inflate(sample, user)));
             step("connections that push metrics", () -> pushAtOnce(user));
             step(

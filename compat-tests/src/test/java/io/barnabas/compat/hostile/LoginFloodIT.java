@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.compat.cluster.ChildBroker;
 import io.barnabas.compat.cluster.Extras;
@@ -102,7 +102,7 @@ class LoginFloodIT {
     private static ChildBroker started(Path home) throws IOException {
         var settings = Map.of(
                 "sasl.enabled.mechanisms", "PLAIN",
-                "listener.name.sasl.plain.sasl.jaas.config", Jaas.PLAIN_MODULE + " required user_app=\"secret\";",
+                "listener.name.sasl.plain.sasl.jaas.config", JaasLookup.PLAIN_MODULE + " required user_app=\"secret\";",
                 "log.segment.bytes", String.valueOf(64 << 20),
                 "log.retention.bytes", String.valueOf(64 << 20),
                 "log.retention.check.interval.ms", "1000",
@@ -123,7 +123,7 @@ class LoginFloodIT {
         settings.put("bootstrap.servers", broker.bootstrapServers(LISTENER));
         settings.put("security.protocol", "SASL_PLAINTEXT");
         settings.put("sasl.mechanism", "PLAIN");
-        settings.put("sasl.jaas.config", Jaas.PLAIN_MODULE + " required username=\"app\" password=\"secret\";");
+        settings.put("sasl.jaas.config", JaasLookup.PLAIN_MODULE + " required username=\"app\" password=\"secret\";");
         settings.put("buffer.memory", 4 << 20);
         return settings;
     }

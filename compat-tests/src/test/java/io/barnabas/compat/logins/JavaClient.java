@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.compat.clients.OtherClient;
 import io.barnabas.compat.logins.Attempt.Login;
@@ -75,12 +75,12 @@ record JavaClient(Path jar, Kdc kdc, OAuthProvider provider) implements ClientLi
 
     private String jaas(Attempt attempt) {
         var password = " required username=\"" + attempt.user() + "\" password=\"" + attempt.secret() + "\"";
-        var oauth = Jaas.OAUTH_MODULE + " required ";
+        var oauth = JaasLookup.OAUTH_MODULE + " required ";
         return switch (attempt.login()) {
             case NONE -> throw new IllegalArgumentException(attempt.name());
-            case PLAIN -> Jaas.PLAIN_MODULE + password + ";";
-            case SCRAM_256, SCRAM_512 -> Jaas.SCRAM_MODULE + password + ";";
-            case DELEGATION_TOKEN -> Jaas.SCRAM_MODULE + password + " tokenauth=true;";
+            case PLAIN -> JaasLookup.PLAIN_MODULE + password + ";";
+            case SCRAM_256, SCRAM_512 -> JaasLookup.SCRAM_MODULE + password + ";";
+            case DELEGATION_TOKEN -> JaasLookup.SCRAM_MODULE + password + " tokenauth=true;";
             case BEARER_TOKEN -> oauth + "token=\"" + attempt.secret() + "\";";
             case UNSIGNED_TOKEN -> oauth + "unsecuredLoginStringClaim_sub=" + attempt.user() + ";";
             case CLIENT_CREDENTIALS ->

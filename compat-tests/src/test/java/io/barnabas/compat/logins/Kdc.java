@@ -8,7 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.storage.testing.FreePorts;
 import org.apache.kerby.KOptions;
 import org.apache.kerby.kerberos.kerb.KrbException;
@@ -73,7 +73,7 @@ final class Kdc implements AutoCloseable {
 
     /** The JAAS settings with which this principal logs in or accepts logins. */
     String jaas(String principal) {
-        return Jaas.KERBEROS_MODULE + " required useKeyTab=true storeKey=true refreshKrb5Config=true keyTab=\""
+        return JaasLookup.KERBEROS_MODULE + " required useKeyTab=true storeKey=true refreshKrb5Config=true keyTab=\""
                 + keytab(principal) + "\" principal=\"" + principal + "@" + REALM + "\";";
     }
 

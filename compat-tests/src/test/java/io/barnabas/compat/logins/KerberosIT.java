@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 
 import io.barnabas.broker.client.security.ClientMechanism;
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.CredentialRenewal;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.KerberosClient;
-import io.barnabas.broker.client.security.Renewal;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.Listener;
@@ -124,7 +124,7 @@ class KerberosIT {
 
     private void renewThroughAnOutage(String jaas) throws IOException {
         var messages = new CopyOnWriteArrayList<String>();
-        var log = Logger.getLogger(Renewal.class.getName());
+        var log = Logger.getLogger(CredentialRenewal.class.getName());
         log.setFilter(record -> !messages.add(record.getMessage()));
         settings.putAll(RENEW_AT_ONCE);
         try (var client = client(jaas)) {
@@ -140,8 +140,8 @@ class KerberosIT {
     }
 
     private static String jaasOfCache(Path cache) {
-        return Jaas.KERBEROS_MODULE + " required useTicketCache=true refreshKrb5Config=true ticketCache=\"" + cache
-                + "\";";
+        return JaasLookup.KERBEROS_MODULE + " required useTicketCache=true refreshKrb5Config=true ticketCache=\""
+                + cache + "\";";
     }
 
     @Test
@@ -190,7 +190,7 @@ class KerberosIT {
 
     private ClientMechanism client(String jaas) {
         settings.put("sasl.jaas.config", jaas);
-        return KerberosClient.of(SecuritySettings.of(settings), Jaas.ofClient(SecuritySettings.of(settings)));
+        return KerberosClient.of(SecuritySettings.of(settings), JaasLookup.ofClient(SecuritySettings.of(settings)));
     }
 
     private ServerMechanism server() {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.compat.cluster.ChildCluster;
 import io.barnabas.compat.cluster.Extras;
@@ -71,8 +71,8 @@ class NodeLoginsIT {
             own.put("sasl.login.callback.handler.class", OAuthProvider.CLASSES + "OAuthBearerLoginCallbackHandler");
             own.put(
                     "sasl.jaas.config",
-                    Jaas.OAUTH_MODULE + " required clientId=kafka clientSecret=secret scope=" + OAuthProvider.AUDIENCE
-                            + ";");
+                    JaasLookup.OAUTH_MODULE + " required clientId=kafka clientSecret=secret scope="
+                            + OAuthProvider.AUDIENCE + ";");
         }
         var prefix = "listener.name." + name + ".";
         var all = new HashMap<>(TestAuthority.prefixed(prefix + mechanism.toLowerCase(Locale.ROOT) + ".", own));

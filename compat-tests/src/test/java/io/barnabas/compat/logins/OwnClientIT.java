@@ -10,17 +10,17 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.PartitionReader;
-import io.barnabas.broker.client.Partitioner;
 import io.barnabas.broker.client.ReaderSettings;
+import io.barnabas.broker.client.RecordPartitioner;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.client.TopicWriter;
 import io.barnabas.broker.client.Topics;
+import io.barnabas.broker.client.WaitDeadline;
 import io.barnabas.broker.client.WriterSettings;
 import io.barnabas.broker.client.security.ClientSecurity;
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
@@ -71,8 +71,9 @@ class OwnClientIT {
         settings.put("connections.max.reauth.ms", Integer.toString(SESSION_MS));
         for (var listener : List.of("users", "open")) {
             var prefix = "listener.name." + listener;
-            settings.put(prefix + ".plain.sasl.jaas.config", Jaas.PLAIN_MODULE + " required user_bob=\"secret\";");
-            settings.put(prefix + ".scram-sha-512.sasl.jaas.config", Jaas.SCRAM_MODULE + " required;");
+            settings.put(
+                    prefix + ".plain.sasl.jaas.config", JaasLookup.PLAIN_MODULE + " required user_bob=\"secret\";");
+            settings.put(prefix + ".scram-sha-512.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;");
         }
         var extras = Extras.NONE
                 .withListener("USERS", "SASL_SSL")
@@ -100,8 +101,8 @@ class OwnClientIT {
         settings.put("sasl.mechanism", mechanism);
         settings.put(
                 "sasl.jaas.config",
-                (mechanism.equals("PLAIN") ? Jaas.PLAIN_MODULE : Jaas.SCRAM_MODULE) + " required username=\"" + user
-                        + "\" password=\"" + password + "\";");
+                (mechanism.equals("PLAIN") ? JaasLookup.PLAIN_MODULE : JaasLookup.SCRAM_MODULE)
+                        + " required username=\"" + user + "\" password=\"" + password + "\";");
         return settings;
     }
 
@@ -173,7 +174,7 @@ class OwnClientIT {
                 false,
                 Compression.NONE,
                 0,
-                Partitioner.only(0),
+                RecordPartitioner.only(0),
                 new WriterSettings.Sizes(1 << 20, 1 << 20, 1 << 20),
                 new WriterSettings.Retries(100, 100, LONG_MS, LONG_MS, LONG_MS));
         var writer = new TopicWriter(client, topics, topic, settings, (numbers, cause) -> {
@@ -199,7 +200,7 @@ class OwnClientIT {
         brokers.both(broker -> {
             use(broker, "USERS", scram(), LONG_MS, client -> {
                 client.ask(1, new ListGroupsRequest());
-                var end = Deadline.in(2 * SESSION_MS);
+                var end = WaitDeadline.in(2 * SESSION_MS);
                 Wait.until(() -> {
                     boolean isOver = end.hasPassed();
                     client.ask(1, new ListGroupsRequest());

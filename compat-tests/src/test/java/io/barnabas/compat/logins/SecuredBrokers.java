@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.compat.cluster.BrokerPair;
@@ -47,7 +47,7 @@ final class SecuredBrokers implements AutoCloseable {
     static final String HIDDEN_TOPIC = "hidden";
 
     private static final String PASSWORD = "alice-secret";
-    private static final String PLAIN = Jaas.PLAIN_MODULE + " required user_alice=\"" + PASSWORD + "\";";
+    private static final String PLAIN = JaasLookup.PLAIN_MODULE + " required user_alice=\"" + PASSWORD + "\";";
 
     final BrokerPair pair;
     private final OAuthProvider provider;
@@ -86,7 +86,7 @@ final class SecuredBrokers implements AutoCloseable {
                 "listener.name.mutual.ssl.client.auth", "required",
                 "listener.name.short.connections.max.reauth.ms", "2000",
                 "listener.name.unsigned.sasl.enabled.mechanisms", "OAUTHBEARER",
-                "listener.name.unsigned.oauthbearer.sasl.jaas.config", Jaas.OAUTH_MODULE + " required;"));
+                "listener.name.unsigned.oauthbearer.sasl.jaas.config", JaasLookup.OAUTH_MODULE + " required;"));
         settings.putAll(prefixed(
                 "listener.name.expired.", authority.expired("CN=broker").keys(Format.PKCS12)));
         for (var prefix : List.of("listener.name.login.", "listener.name.short.")) {
@@ -95,9 +95,9 @@ final class SecuredBrokers implements AutoCloseable {
                     prefix,
                     Map.of(
                             "plain.sasl.jaas.config", PLAIN,
-                            "scram-sha-256.sasl.jaas.config", Jaas.SCRAM_MODULE + " required;",
-                            "scram-sha-512.sasl.jaas.config", Jaas.SCRAM_MODULE + " required;",
-                            "oauthbearer.sasl.jaas.config", Jaas.OAUTH_MODULE + " required;",
+                            "scram-sha-256.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;",
+                            "scram-sha-512.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;",
+                            "oauthbearer.sasl.jaas.config", JaasLookup.OAUTH_MODULE + " required;",
                             "gssapi.sasl.jaas.config", kdc.jaas(Kdc.BROKER))));
         }
         return settings;

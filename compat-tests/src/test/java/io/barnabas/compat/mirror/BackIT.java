@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
-import io.barnabas.broker.tool.mirror.move.Back;
+import io.barnabas.broker.tool.mirror.move.BackCommand;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -126,7 +126,7 @@ class BackIT extends Fenceable {
     void noticesAForeignWriteAfterTheFenceIsGone() throws Exception {
         var receipts = moved("raced");
         receipts.write(target);
-        Consumer<Migration> back = migration -> new Back(migration).run(TopicChoice.of("raced"), true);
+        Consumer<MirrorClusters> back = migration -> new BackCommand(migration).run(TopicChoice.of("raced"), true);
         for (int step = 1; !acls(source, "raced").isEmpty(); step++) {
             try (var run = new SteppedCommand(clusters, step, SteppedCommand.Moment.AFTER)) {
                 assertTrue(run.kill(back));

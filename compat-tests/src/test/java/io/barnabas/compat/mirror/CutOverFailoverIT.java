@@ -3,7 +3,7 @@ package io.barnabas.compat.mirror;
 import java.nio.file.Path;
 import java.util.Map;
 
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +46,7 @@ class CutOverFailoverIT extends OnTwoClusters {
         target.awaitInSync(topic);
         var node = target.node(find(victim, topic));
         try (var run = new SteppedCommand(clusters, step, moment)) {
-            assertTrue(run.run(SteppedCommand.cutOver(topic, Writers.STOPPED), node::kill));
+            assertTrue(run.run(SteppedCommand.cutOver(topic, WriterExclusion.STOPPED), node::kill));
             receipts.assertServedBy(target);
 
             node.start();

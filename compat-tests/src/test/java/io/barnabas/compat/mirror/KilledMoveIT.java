@@ -7,12 +7,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.barnabas.broker.tool.Tools;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
-import io.barnabas.broker.tool.mirror.move.Back;
-import io.barnabas.broker.tool.mirror.move.Cancel;
-import io.barnabas.broker.tool.mirror.move.Detach;
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.BackCommand;
+import io.barnabas.broker.tool.mirror.move.CancelCommand;
+import io.barnabas.broker.tool.mirror.move.DetachCommand;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.compat.programs.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,11 @@ class KilledMoveIT extends Fenceable {
      * @return the changes of a run without a kill
      */
     private static List<String> killAtEachStep(
-            String name, Before before, Function<String, Consumer<Migration>> command, String repeat, Afterwards after)
+            String name,
+            Before before,
+            Function<String, Consumer<MirrorClusters>> command,
+            String repeat,
+            Afterwards after)
             throws Throwable {
         for (int step = 1; ; step++) {
             for (var moment : SteppedCommand.Moment.values()) {
@@ -67,12 +71,12 @@ class KilledMoveIT extends Fenceable {
         assertTrue(changes.containsAll(List.of(expected)), changes::toString);
     }
 
-    private static Consumer<Migration> fencing(String topic) {
-        return SteppedCommand.cutOver(topic, Writers.FENCED);
+    private static Consumer<MirrorClusters> fencing(String topic) {
+        return SteppedCommand.cutOver(topic, WriterExclusion.FENCED);
     }
 
-    private static Consumer<Migration> back(String topic) {
-        return migration -> new Back(migration).run(TopicChoice.of(topic), true);
+    private static Consumer<MirrorClusters> back(String topic) {
+        return migration -> new BackCommand(migration).run(TopicChoice.of(topic), true);
     }
 
     @Test
@@ -104,7 +108,7 @@ class KilledMoveIT extends Fenceable {
         var changes = killAtEachStep(
                 "cancel",
                 KilledMoveIT::fencedByAFailedCommand,
-                topic -> migration -> new Cancel(migration).run(TopicChoice.of(topic), true),
+                topic -> migration -> new CancelCommand(migration).run(TopicChoice.of(topic), true),
                 "mirror cancel --yes --topics ",
                 Fenceable::assertAtSource);
         assertHas(changes, "LIFT_FENCE", "DeleteAclsRequest", "FENCE_LIFTED");
@@ -125,7 +129,7 @@ class KilledMoveIT extends Fenceable {
         var changes = killAtEachStep(
                 "detach",
                 KilledMoveIT::synced,
-                topic -> migration -> new Detach(migration).run(TopicChoice.of(topic), true),
+                topic -> migration -> new DetachCommand(migration).run(TopicChoice.of(topic), true),
                 "mirror detach --yes --topics ",
                 receipts -> receipts.assertServedBy(target));
         assertEquals(List.of("STOP", "DETACH"), changes);
@@ -136,7 +140,7 @@ class KilledMoveIT extends Fenceable {
         var changes = killAtEachStep(
                 "force",
                 KilledMoveIT::synced,
-                topic -> SteppedCommand.cutOver(topic, Writers.LOST),
+                topic -> SteppedCommand.cutOver(topic, WriterExclusion.LOST),
                 "mirror cut-over --yes --force --topics ",
                 receipts -> receipts.assertServedBy(target));
         assertEquals(List.of("STOP", "MOVE"), changes);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.compat.cluster.ChildCluster;
@@ -44,7 +44,7 @@ record SecuredSide(ChildCluster cluster, Side side, Map<String, String> trust) i
                 "listener.name.users.sasl.enabled.mechanisms",
                 SCRAM.mechanismName(),
                 "listener.name.users.scram-sha-512.sasl.jaas.config",
-                Jaas.SCRAM_MODULE + " required;",
+                JaasLookup.SCRAM_MODULE + " required;",
                 "min.insync.replicas",
                 "2"));
         var extras = Extras.NONE
@@ -94,7 +94,8 @@ record SecuredSide(ChildCluster cluster, Side side, Map<String, String> trust) i
         settings.put("sasl.mechanism", SCRAM.mechanismName());
         settings.put(
                 "sasl.jaas.config",
-                "%s required username=\"%s\" password=\"%s\";".formatted(Jaas.SCRAM_MODULE, user, password(user)));
+                "%s required username=\"%s\" password=\"%s\";"
+                        .formatted(JaasLookup.SCRAM_MODULE, user, password(user)));
         return settings;
     }
 

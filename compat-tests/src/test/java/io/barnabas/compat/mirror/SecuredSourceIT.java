@@ -13,7 +13,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Future;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.compat.cluster.Extras;
@@ -86,7 +86,7 @@ class SecuredSourceIT {
         var settings = new HashMap<>(authority.node("CN=kafka").settings(Format.PKCS12));
         settings.putAll(WITH_ACLS);
         settings.put("listener.name.secure.sasl.enabled.mechanisms", SCRAM);
-        settings.put("listener.name.secure.scram-sha-512.sasl.jaas.config", Jaas.SCRAM_MODULE + " required;");
+        settings.put("listener.name.secure.scram-sha-512.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;");
         settings.put("connections.max.reauth.ms", "4000");
         settings.put("quota.window.num", Integer.toString(QUOTA_WINDOWS));
         var extras = Extras.NONE.withListener("SECURE", "SASL_SSL").withScramUser(SCRAM, USER, SECRET + "-1");
@@ -288,7 +288,7 @@ class SecuredSourceIT {
         properties.setProperty("sasl.mechanism", SCRAM);
         properties.setProperty(
                 "sasl.jaas.config",
-                Jaas.SCRAM_MODULE + " required username=\"" + USER + "\" password=\"" + password + "\";");
+                JaasLookup.SCRAM_MODULE + " required username=\"" + USER + "\" password=\"" + password + "\";");
         try (var out = Files.newOutputStream(file)) {
             properties.store(out, null);
         }

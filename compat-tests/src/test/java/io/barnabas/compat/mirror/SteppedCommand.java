@@ -18,12 +18,12 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClusterChannel;
 import io.barnabas.broker.client.SystemClientClock;
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.tool.mirror.CommandOutput;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -73,14 +73,14 @@ final class SteppedCommand implements AutoCloseable {
         this.moment = moment;
     }
 
-    static Consumer<Migration> cutOver(String topic, Writers writers) {
+    static Consumer<MirrorClusters> cutOver(String topic, WriterExclusion writers) {
         var options =
                 new CutOverOptions(TopicChoice.of(topic), writers, Side.PATIENCE.toMillis(), false, Optional.of(true));
         return migration -> new CutOver(migration).run(options, true);
     }
 
     /** Returns false if the command has ended before that step. */
-    boolean kill(Consumer<Migration> command) {
+    boolean kill(Consumer<MirrorClusters> command) {
         try {
             return run(command, () -> {
                 throw new Killed();
@@ -91,10 +91,10 @@ final class SteppedCommand implements AutoCloseable {
     }
 
     /** Returns false if the command has ended before that step. */
-    boolean run(Consumer<Migration> command, Event atThatStep) {
+    boolean run(Consumer<MirrorClusters> command, Event atThatStep) {
         event = atThatStep;
-        var silence = proxy(Output.class, (any, method, arguments) -> null);
-        command.accept(new Migration(connect(clusters.target().servers()), this::connect, silence));
+        var silence = proxy(CommandOutput.class, (any, method, arguments) -> null);
+        command.accept(new MirrorClusters(connect(clusters.target().servers()), this::connect, silence));
         return atStep != null;
     }
 

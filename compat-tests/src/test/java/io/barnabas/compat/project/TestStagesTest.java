@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import io.barnabas.broker.testing.ManualLinks;
 import io.barnabas.compat.cluster.KafkaAnswers;
 import io.barnabas.compat.releases.Build;
-import io.barnabas.harness.Rotation;
+import io.barnabas.harness.RotationShare;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +57,7 @@ class TestStagesTest {
     }
 
     private static Set<String> inRotation(boolean ofAnswers) {
-        return Rotation.table().keySet().stream()
+        return RotationShare.table().keySet().stream()
                 .filter(entry -> entry.startsWith(KafkaAnswers.IN_ROTATION) == ofAnswers)
                 .map(entry -> entry.replace(KafkaAnswers.IN_ROTATION, ""))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -100,9 +100,9 @@ class TestStagesTest {
             var recorded = folders.map(Path::getFileName).map(Path::toString);
             assertEquals(recorded.collect(Collectors.toCollection(TreeSet::new)), inRotation(true), "see rotation.txt");
         }
-        var parts = inRotation(true).stream().map(name -> Rotation.table().get(KafkaAnswers.IN_ROTATION + name));
+        var parts = inRotation(true).stream().map(name -> RotationShare.table().get(KafkaAnswers.IN_ROTATION + name));
         assertEquals(
-                IntStream.rangeClosed(1, Rotation.PARTS).boxed().collect(Collectors.toSet()),
+                IntStream.rangeClosed(1, RotationShare.PARTS).boxed().collect(Collectors.toSet()),
                 parts.collect(Collectors.toSet()),
                 "Each part asks Kafka for something");
     }
@@ -110,7 +110,7 @@ class TestStagesTest {
     /** A long class whose answers are checked in another part than its own would never be checked. */
     @Test
     void aLongClassChecksItsAnswersInItsOwnPart() {
-        var table = Rotation.table();
+        var table = RotationShare.table();
         assertEquals(
                 Set.of(),
                 names(source -> source.text.contains("\n@Tag(\"long\")")

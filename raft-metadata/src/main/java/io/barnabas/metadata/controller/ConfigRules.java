@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 
 /**

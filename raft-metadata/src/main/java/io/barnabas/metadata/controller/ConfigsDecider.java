@@ -8,6 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.decision.TopicNames;
+import io.barnabas.metadata.controller.limits.RequesterScope;
+import io.barnabas.metadata.controller.limits.SettingsRoom;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;

@@ -10,6 +10,11 @@ import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.limits.RequesterScope;
+import io.barnabas.metadata.controller.mirror.MirrorAudit;
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
+import io.barnabas.metadata.controller.security.TokensDecider;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MoveJob;
 import io.barnabas.metadata.image.MovesImage;

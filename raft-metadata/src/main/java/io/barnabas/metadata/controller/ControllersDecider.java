@@ -3,6 +3,9 @@ package io.barnabas.metadata.controller;
 import java.util.List;
 import java.util.Optional;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.limits.RegistrationRoom;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ControllerRegistrationRequest;

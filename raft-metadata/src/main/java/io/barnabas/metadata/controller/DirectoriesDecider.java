@@ -3,6 +3,7 @@ package io.barnabas.metadata.controller;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;

@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
 
+import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;

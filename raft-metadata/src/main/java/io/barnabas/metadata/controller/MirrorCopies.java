@@ -7,6 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
+import io.barnabas.metadata.controller.decision.TopicNames;
+import io.barnabas.metadata.controller.limits.HeapRoom;
+import io.barnabas.metadata.controller.mirror.MirrorChange;
+import io.barnabas.metadata.controller.mirror.MirrorPartitions;
+import io.barnabas.metadata.controller.mirror.MirrorRefusals;
 import io.barnabas.metadata.image.DirectoryIds;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirrorImage;
@@ -23,9 +28,9 @@ import io.barnabas.protocol.metadata.RemoveTopicRecord;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
-import static io.barnabas.metadata.controller.MirrorChange.invalid;
-import static io.barnabas.metadata.controller.MirrorChange.notNow;
-import static io.barnabas.metadata.controller.MirrorChange.require;
+import static io.barnabas.metadata.controller.mirror.MirrorChange.invalid;
+import static io.barnabas.metadata.controller.mirror.MirrorChange.notNow;
+import static io.barnabas.metadata.controller.mirror.MirrorChange.require;
 
 /** Creates the topics and partitions into which a source is copied: the actions ADD_TOPICS and RECOPY. */
 final class MirrorCopies {

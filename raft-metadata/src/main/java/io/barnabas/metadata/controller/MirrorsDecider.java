@@ -2,6 +2,13 @@ package io.barnabas.metadata.controller;
 
 import java.util.HashSet;
 
+import io.barnabas.metadata.controller.decision.ChangeNote;
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.mirror.MirrorChange;
+import io.barnabas.metadata.controller.mirror.MirrorFinish;
+import io.barnabas.metadata.controller.mirror.MirrorNotes;
+import io.barnabas.metadata.controller.mirror.MirrorStates;
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
 import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirrorImage;
@@ -13,9 +20,9 @@ import io.barnabas.protocol.message.StopMirrorRequest;
 import io.barnabas.protocol.message.StopMirrorResponse;
 import io.barnabas.protocol.mirror.MirrorAction;
 
-import static io.barnabas.metadata.controller.MirrorChange.invalid;
-import static io.barnabas.metadata.controller.MirrorChange.notNow;
-import static io.barnabas.metadata.controller.MirrorChange.require;
+import static io.barnabas.metadata.controller.mirror.MirrorChange.invalid;
+import static io.barnabas.metadata.controller.mirror.MirrorChange.notNow;
+import static io.barnabas.metadata.controller.mirror.MirrorChange.require;
 
 /**
  * Changes the mirror of another cluster: AlterMirror (API 1008, v0) and StopMirror (API 1010, v0), which are our own

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
+import io.barnabas.metadata.controller.decision.ChangeNote;
+import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.MetadataImage;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.ClusterImage;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MoveCause;

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.Function;
 
+import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;

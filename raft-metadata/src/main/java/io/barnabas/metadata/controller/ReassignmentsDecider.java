@@ -3,6 +3,9 @@ package io.barnabas.metadata.controller;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.limits.HeapRoom;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.TopicImage;

@@ -5,6 +5,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.limits.RegistrationRoom;
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.DirectoryIds;

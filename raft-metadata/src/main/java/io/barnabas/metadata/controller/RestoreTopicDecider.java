@@ -3,6 +3,10 @@ package io.barnabas.metadata.controller;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.decision.TopicNames;
+import io.barnabas.metadata.controller.mirror.MirrorRefusals;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableReplicaAssignment;

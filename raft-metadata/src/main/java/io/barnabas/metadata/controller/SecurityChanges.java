@@ -5,6 +5,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.barnabas.metadata.controller.limits.PartitionHeap;
+import io.barnabas.metadata.controller.limits.RequesterScope;
+import io.barnabas.metadata.controller.limits.SettingsRoom;
+import io.barnabas.metadata.controller.security.ClientQuotasDecider;
+import io.barnabas.metadata.controller.security.CreateAclsDecider;
+import io.barnabas.metadata.controller.security.DeleteAclsDecider;
+import io.barnabas.metadata.controller.security.ScramDecider;
+import io.barnabas.metadata.controller.security.TokenRules;
+import io.barnabas.metadata.controller.security.TokensDecider;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.AlterClientQuotasRequest;

@@ -11,6 +11,12 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.Refusal;
+import io.barnabas.metadata.controller.decision.TopicNames;
+import io.barnabas.metadata.controller.limits.HeapRoom;
+import io.barnabas.metadata.controller.limits.RequesterScope;
+import io.barnabas.metadata.controller.mirror.MirrorRefusals;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirrorRecords;

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.HeapWeight;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.metadata.NoOpRecord;

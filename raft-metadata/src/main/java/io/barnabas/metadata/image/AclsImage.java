@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclBinding;
 import io.barnabas.protocol.metadata.AccessControlEntryRecord;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
@@ -14,13 +15,13 @@ import org.pcollections.TreePMap;
 public final class AclsImage {
     static final AclsImage EMPTY = new AclsImage(TreePMap.empty(), HashTreePMap.empty(), 0);
 
-    private final TreePMap<Uuid, Acl> byId;
+    private final TreePMap<Uuid, AclBinding> byId;
     /** How many ids each ACL has. Controllers give it only one. */
-    private final HashPMap<Acl, Integer> copies;
+    private final HashPMap<AclBinding, Integer> copies;
 
     private final long heapBytes;
 
-    private AclsImage(TreePMap<Uuid, Acl> byId, HashPMap<Acl, Integer> copies, long heapBytes) {
+    private AclsImage(TreePMap<Uuid, AclBinding> byId, HashPMap<AclBinding, Integer> copies, long heapBytes) {
         this.byId = byId;
         this.copies = copies;
         this.heapBytes = heapBytes;
@@ -32,15 +33,15 @@ public final class AclsImage {
     }
 
     /** The ACLs, ordered by id. An ACL remains the same object until it is removed. Unmodifiable. */
-    public Map<Uuid, Acl> byId() {
+    public Map<Uuid, AclBinding> byId() {
         return byId;
     }
 
-    public Collection<Acl> all() {
+    public Collection<AclBinding> all() {
         return byId.values();
     }
 
-    public boolean contains(Acl acl) {
+    public boolean contains(AclBinding acl) {
         return copies.containsKey(acl);
     }
 
@@ -54,7 +55,7 @@ public final class AclsImage {
 
     AclsImage with(AccessControlEntryRecord record) {
         var rest = without(record.id());
-        var acl = Acl.of(record);
+        var acl = AclBinding.of(record);
         return new AclsImage(
                 rest.byId.plus(record.id(), acl),
                 rest.copies.plus(acl, rest.copies.getOrDefault(acl, 0) + 1),

@@ -13,7 +13,7 @@ import org.pcollections.TreePMap;
  * The parts of the metadata that Kafka does not have. They are the same at each {@link BarnabasVersion}, which only
  * decides how they are written. Immutable.
  *
- * @param eras the id of each era of the {@link History}, by the last index before it
+ * @param eras the id of each era of the {@link MetadataHistory}, by the last index before it
  * @param tokenFingerprint null if no token was issued yet
  */
 public record BarnabasImage(TreePMap<Long, Uuid> eras, String tokenFingerprint, StoredMirror mirror, MovesImage moves) {

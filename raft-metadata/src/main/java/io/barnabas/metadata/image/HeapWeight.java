@@ -1,5 +1,6 @@
 package io.barnabas.metadata.image;
 
+import io.barnabas.protocol.acl.AclBinding;
 import io.barnabas.protocol.metadata.AccessControlEntryRecord;
 import io.barnabas.protocol.metadata.ClientQuotaRecord;
 import io.barnabas.protocol.metadata.ConfigRecord;
@@ -29,7 +30,7 @@ public final class HeapWeight {
         if (record instanceof ConfigRecord config) {
             return ofConfig(config.resourceName(), config.name(), config.value());
         } else if (record instanceof AccessControlEntryRecord acl) {
-            return of(Acl.of(acl));
+            return of(AclBinding.of(acl));
         } else if (record instanceof UserScramCredentialRecord user) {
             return 2 * ENTRY_BYTES
                     + of(user.name())
@@ -72,7 +73,7 @@ public final class HeapWeight {
         return bytes;
     }
 
-    public static long of(Acl acl) {
+    public static long of(AclBinding acl) {
         return 2 * ENTRY_BYTES + of(acl.resourceName()) + of(acl.principal()) + of(acl.host());
     }
 

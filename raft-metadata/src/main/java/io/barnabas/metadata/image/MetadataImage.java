@@ -137,8 +137,8 @@ public final class MetadataImage {
         return own;
     }
 
-    public History history() {
-        return new History(this);
+    public MetadataHistory history() {
+        return new MetadataHistory(this);
     }
 
     public MovesImage moves() {

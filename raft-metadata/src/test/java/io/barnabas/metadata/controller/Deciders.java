@@ -5,6 +5,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.IntPredicate;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
+import io.barnabas.metadata.controller.limits.RequesterScope;
+import io.barnabas.metadata.controller.limits.SettingsRoom;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.LevelRange;
 import io.barnabas.metadata.image.MetadataImage;

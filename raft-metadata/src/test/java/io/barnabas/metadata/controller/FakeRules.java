@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 

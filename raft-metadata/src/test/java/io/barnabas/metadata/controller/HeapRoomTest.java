@@ -4,6 +4,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import io.barnabas.metadata.controller.limits.HeapRoom;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;

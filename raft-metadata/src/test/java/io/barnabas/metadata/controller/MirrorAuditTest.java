@@ -3,6 +3,7 @@ package io.barnabas.metadata.controller;
 import java.util.List;
 import java.util.Optional;
 
+import io.barnabas.metadata.controller.mirror.MirrorAudit;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;

@@ -2,6 +2,8 @@ package io.barnabas.metadata.controller;
 
 import java.util.List;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.MirrorImage;

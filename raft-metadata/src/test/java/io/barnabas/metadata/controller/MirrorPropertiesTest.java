@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
+import io.barnabas.metadata.controller.decision.Decision;
 import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.MetadataImage;

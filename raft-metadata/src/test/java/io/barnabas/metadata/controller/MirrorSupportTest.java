@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import java.util.List;
 
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 import io.barnabas.protocol.message.ControllerRegistrationRequest;

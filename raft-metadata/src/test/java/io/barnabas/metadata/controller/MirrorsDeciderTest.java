@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.barnabas.metadata.controller.mirror.MirrorPartitions;
 import io.barnabas.metadata.image.BarnabasImage;
 import io.barnabas.metadata.image.MirrorSource;
 import io.barnabas.protocol.ErrorCode;

@@ -9,12 +9,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.barnabas.metadata.image.Acl;
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.limits.SecurityLimits;
+import io.barnabas.metadata.controller.security.ClientQuotasDecider;
+import io.barnabas.metadata.controller.security.CreateAclsDecider;
+import io.barnabas.metadata.controller.security.DeleteAclsDecider;
+import io.barnabas.metadata.controller.security.ScramDecider;
+import io.barnabas.metadata.controller.security.TokenRules;
+import io.barnabas.metadata.controller.security.TokensDecider;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.TokenFingerprint;
 import io.barnabas.metadata.image.TokensImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclBinding;
 import io.barnabas.protocol.message.AlterClientQuotasRequest;
 import io.barnabas.protocol.message.AlterClientQuotasResponse;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
@@ -103,13 +111,13 @@ class SecurityDecidersTest {
     private static Decision<DeleteAclsResponse> deleteAcls(
             MetadataImage image, Stream<String> names, String principal) {
         var filters = names.map(name -> new DeleteAclsRequest.DeleteAclsFilter()
-                .resourceTypeFilter(Acl.ANY)
+                .resourceTypeFilter(AclBinding.ANY)
                 .resourceNameFilter(name)
-                .patternTypeFilter(Acl.ANY)
+                .patternTypeFilter(AclBinding.ANY)
                 .principalFilter(principal)
                 .hostFilter(null)
-                .operation(Acl.ANY)
-                .permissionType(Acl.ANY));
+                .operation(AclBinding.ANY)
+                .permissionType(AclBinding.ANY));
         return DeleteAclsDecider.delete(image, new DeleteAclsRequest().filters(filters.toList()), ALICE);
     }
 

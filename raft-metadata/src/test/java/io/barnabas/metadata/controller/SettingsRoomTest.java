@@ -10,6 +10,14 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
+import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
+import io.barnabas.metadata.controller.limits.RegistrationRoom;
+import io.barnabas.metadata.controller.limits.RequesterScope;
+import io.barnabas.metadata.controller.limits.SecurityLimits;
+import io.barnabas.metadata.controller.security.ClientQuotasDecider;
+import io.barnabas.metadata.controller.security.CreateAclsDecider;
+import io.barnabas.metadata.controller.security.ScramDecider;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.HeapWeight;
 import io.barnabas.metadata.image.MetadataImage;

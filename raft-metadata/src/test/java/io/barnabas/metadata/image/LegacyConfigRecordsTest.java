@@ -66,7 +66,8 @@ class LegacyConfigRecordsTest {
         for (var each : List.of(image, SnapshotCodec.decode(SnapshotCodec.encode(raised)))) {
             assertEquals("f00d", TokenFingerprint.of(each));
             assertEquals(ERA.toString(), each.at(13).history().position().era());
-            assertEquals(History.FIRST_ERA, each.at(12).history().position().era());
+            assertEquals(
+                    MetadataHistory.FIRST_ERA, each.at(12).history().position().era());
             var mirror = each.mirror();
             assertEquals(
                     Optional.of(new MirrorSource("a:1,b:2", "old", true, "t.*", 50, 2, true, 1_000, 2_000)),

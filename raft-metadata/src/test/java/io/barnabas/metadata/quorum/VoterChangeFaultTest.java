@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import io.barnabas.harness.Rotation;
+import io.barnabas.harness.RotationShare;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -106,7 +106,7 @@ class VoterChangeFaultTest {
     @Tag("long")
     @Timeout(3_600)
     void survivesEachFaultAtEachMessage(Change change) throws Exception {
-        run(Rotation.sample(cases(change), AT_ONCE));
+        run(RotationShare.sample(cases(change), AT_ONCE));
     }
 
     private List<Case> cases(Change change) throws Exception {

@@ -11,7 +11,7 @@ import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 import io.barnabas.protocol.record.TimestampType;
-import io.barnabas.storage.log.Remains;
+import io.barnabas.storage.log.CompactionLeftovers;
 import io.barnabas.storage.producer.LastRecord;
 
 /**
@@ -78,8 +78,8 @@ final class BatchFilter {
     }
 
     /** @param endOffset the offset up to which the log is compacted now */
-    Remains remains(long endOffset) {
-        return new Remains(Math.min(markerOffset, endOffset), heldRecords, firstHeldOffset);
+    CompactionLeftovers remains(long endOffset) {
+        return new CompactionLeftovers(Math.min(markerOffset, endOffset), heldRecords, firstHeldOffset);
     }
 
     /**

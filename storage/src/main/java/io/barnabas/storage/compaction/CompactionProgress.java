@@ -6,7 +6,7 @@ import io.barnabas.storage.log.PartitionLog;
  * How far one replica has compacted its log.
  *
  * @param cleanedOffset the replica has durably removed all records that were replaced, deleted or aborted below it
- * @param markerOffset see {@link io.barnabas.storage.log.Remains#markerOffset}
+ * @param markerOffset see {@link io.barnabas.storage.log.CompactionLeftovers#markerOffset}
  */
 public record CompactionProgress(long cleanedOffset, long markerOffset) {
     /** Thread-safe. */

@@ -44,7 +44,7 @@ final class CompactedSegments {
         }
     }
 
-    void cleanedUpTo(long offset, Remains remains, int truncationsBefore) {
+    void cleanedUpTo(long offset, CompactionLeftovers remains, int truncationsBefore) {
         if (log.truncations == truncationsBefore && log.follower == null) {
             log.cleanedOffset = offset;
             log.remains = remains;

@@ -39,7 +39,7 @@ final class LogState {
      */
     final long foundCleanedOffset;
     /** See {@link PartitionLog#remains}. */
-    volatile Remains remains = Remains.UNKNOWN;
+    volatile CompactionLeftovers remains = CompactionLeftovers.UNKNOWN;
     /** How often the log was truncated. */
     volatile int truncations;
     /**

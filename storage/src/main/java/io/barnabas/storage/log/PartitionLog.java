@@ -585,16 +585,16 @@ public final class PartitionLog {
      * this.
      */
     public void cleanedUpTo(long offset, int truncationsBefore) {
-        cleanedUpTo(offset, Remains.UNKNOWN, truncationsBefore);
+        cleanedUpTo(offset, CompactionLeftovers.UNKNOWN, truncationsBefore);
     }
 
     /** Like the other {@code cleanedUpTo}, and also sets {@link #remains}. */
-    public void cleanedUpTo(long offset, Remains remains, int truncationsBefore) {
+    public void cleanedUpTo(long offset, CompactionLeftovers remains, int truncationsBefore) {
         compacted.cleanedUpTo(offset, remains, truncationsBefore);
     }
 
     /** What the last compaction has left. Thread-safe. */
-    public Remains remains() {
+    public CompactionLeftovers remains() {
         return state.remains;
     }
 

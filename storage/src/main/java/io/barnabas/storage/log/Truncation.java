@@ -171,7 +171,7 @@ final class Truncation {
     private void noteCut(long offset) {
         announce(offset);
         log.truncations++;
-        log.remains = Remains.UNKNOWN;
+        log.remains = CompactionLeftovers.UNKNOWN;
         log.cleanedOffset = Math.min(log.cleanedOffset, offset);
     }
 

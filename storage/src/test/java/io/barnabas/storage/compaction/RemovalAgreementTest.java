@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.barnabas.storage.log.Batches;
+import io.barnabas.storage.log.CompactionLeftovers;
 import io.barnabas.storage.log.LogConfig;
-import io.barnabas.storage.log.Remains;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,7 +114,7 @@ class RemovalAgreementTest {
         long tombstone = append(Batches.of(record("key", null)));
         passDays(MANY_DAYS, leader);
         assertEquals(
-                new Remains(leader.log().cleanedOffset(), 1, tombstone),
+                new CompactionLeftovers(leader.log().cleanedOffset(), 1, tombstone),
                 leader.log().remains());
         assertThatANewReplicaAgrees();
         assertThatAllIsRemovedWhenBothCompact();

@@ -12,7 +12,7 @@ abstract class BlockInputStream extends InputStream {
     private boolean ended;
 
     /** For the current block. */
-    final Scratch decompressed = new Scratch();
+    final ScratchArray decompressed = new ScratchArray();
 
     /** The next block, possibly empty; null at the end. Valid until the next call. */
     abstract ByteBuffer nextBlock() throws IOException;

@@ -26,7 +26,7 @@ final class SnappyBlocks extends BlockInputStream {
 
     private final ByteBuffer in;
     private final boolean framed;
-    private final Scratch compressed = new Scratch();
+    private final ScratchArray compressed = new ScratchArray();
 
     static {
         // Load the native library now, so that an error does not occur while a batch is read.

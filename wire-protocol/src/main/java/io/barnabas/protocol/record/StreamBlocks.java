@@ -14,7 +14,7 @@ final class StreamBlocks extends BlockInputStream {
 
     @Override
     ByteBuffer nextBlock() throws IOException {
-        var target = decompressed.atLeast(Scratch.KEPT_BYTES);
+        var target = decompressed.atLeast(ScratchArray.KEPT_BYTES);
         int count = in.read(target);
         return count < 0 ? null : ByteBuffer.wrap(target, 0, count);
     }

@@ -43,7 +43,8 @@ public record AdminResults<K, V>(SortedMap<K, V> found, SortedMap<K, ErrorCode> 
         if (failed.isEmpty()) {
             return found;
         }
-        var key = Collections.min(failed.keySet(), Comparator.comparing(each -> Errors.isTemporary(failed.get(each))));
+        var key = Collections.min(
+                failed.keySet(), Comparator.comparing(each -> ErrorCategories.isTemporary(failed.get(each))));
         var error = failed.get(key);
         throw new ApiException(error, subject + " " + key + " cannot be read: " + error.message());
     }

@@ -8,7 +8,7 @@ import io.barnabas.protocol.TopicPartition;
  */
 public final class AllPartitions implements RecordSource {
     private final PartitionReader reader;
-    private final Leaders leaders;
+    private final LeaderCache leaders;
     private final Subscription subscription;
     private int seenUpdates;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.Nodes.Lane;
+import io.barnabas.broker.client.NodeConnections.Lane;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -26,24 +26,24 @@ import io.barnabas.protocol.wire.RecordBytes;
 final class BatchSender {
     /** Learns the fate of each record, exactly once. */
     interface Fates {
-        void written(List<Outgoing> records);
+        void written(List<PendingRecord> records);
 
-        void lost(List<Outgoing> records, ApiException cause);
+        void lost(List<PendingRecord> records, ApiException cause);
     }
 
-    private record Request(Exchange<ProduceResponse> exchange, Map<Integer, PartitionQueue> queues) {}
+    private record Request(InFlightRequest<ProduceResponse> exchange, Map<Integer, PartitionQueue> queues) {}
 
     private final Client client;
-    private final Leaders leaders;
+    private final LeaderCache leaders;
     private final String topic;
     private final WriterSettings settings;
     private final Fates fates;
     private final Map<Integer, Request> byLeader = new HashMap<>();
-    private Exchange<InitProducerIdResponse> registration;
-    private Deadline nextRegistration = Deadline.now();
+    private InFlightRequest<InitProducerIdResponse> registration;
+    private WaitDeadline nextRegistration = WaitDeadline.now();
     private InitProducerIdResponse producer;
 
-    BatchSender(Client client, Leaders leaders, String topic, WriterSettings settings, Fates fates) {
+    BatchSender(Client client, LeaderCache leaders, String topic, WriterSettings settings, Fates fates) {
         this.client = client;
         this.leaders = leaders;
         this.topic = topic;
@@ -83,8 +83,8 @@ final class BatchSender {
             Client.check(registration.response().errorCode(), null);
             producer = registration.response();
         } catch (ApiException e) {
-            nextRegistration = Deadline.in(settings.retries().backoffMs());
-            if (!Errors.isTemporary(e.error())) {
+            nextRegistration = WaitDeadline.in(settings.retries().backoffMs());
+            if (!ErrorCategories.isTemporary(e.error())) {
                 queues.forEach(queue -> fates.lost(queue.clear(), e));
             }
         }
@@ -116,7 +116,7 @@ final class BatchSender {
                 .acks((short) settings.acks())
                 .timeoutMs(settings.retries().requestMs())
                 .topicData(List.of(data));
-        int responseMs = settings.acks() == 0 ? Exchange.NO_RESPONSE : responseMs();
+        int responseMs = settings.acks() == 0 ? InFlightRequest.NO_RESPONSE : responseMs();
         byLeader.put(leader, new Request(client.nodes().to(leader, Lane.RECORDS).send(request, responseMs), sent));
     }
 
@@ -188,7 +188,7 @@ final class BatchSender {
 
     private void fail(PartitionQueue queue, ApiException cause, boolean counts, boolean mayBeWritten) {
         leaders.doubt();
-        if (!queue.retry(cause.getMessage(), counts, mayBeWritten) || !Errors.isTemporary(cause.error())) {
+        if (!queue.retry(cause.getMessage(), counts, mayBeWritten) || !ErrorCategories.isTemporary(cause.error())) {
             fates.lost(queue.refuse(Set.of()), cause);
         }
     }

@@ -21,14 +21,14 @@ import io.barnabas.protocol.wire.ApiMessage;
  * Membership by the classic protocol. The member gives up all its partitions before each rebalance. That also suits a
  * group whose other members are cooperative, because it then claims nothing.
  */
-final class ClassicMembership implements Membership {
+final class ClassicMembership implements GroupMembership {
     private static final String NO_ID = "";
     private static final int NO_GENERATION = -1;
 
     private final Client client;
-    private final Leaders leaders;
+    private final LeaderCache leaders;
     private final OwnedPartitions owned;
-    private final GroupSettings settings;
+    private final GroupMemberSettings settings;
     private String memberId = NO_ID;
     private int generation = NO_GENERATION;
     private boolean mustJoin = true;
@@ -38,10 +38,10 @@ final class ClassicMembership implements Membership {
     /** An assignment that is not in effect yet; null for none. */
     private List<TopicPartition> target;
 
-    private Deadline nextHeartbeat = Deadline.now();
+    private WaitDeadline nextHeartbeat = WaitDeadline.now();
     private boolean hasBegun;
 
-    ClassicMembership(Client client, Leaders leaders, OwnedPartitions owned, GroupSettings settings) {
+    ClassicMembership(Client client, LeaderCache leaders, OwnedPartitions owned, GroupMemberSettings settings) {
         this.client = client;
         this.leaders = leaders;
         this.owned = owned;
@@ -84,13 +84,13 @@ final class ClassicMembership implements Membership {
                         .memberId(memberId)
                         .groupInstanceId(settings.instanceId()));
         mustJoin = !isCurrent(response.errorCode());
-        nextHeartbeat = Deadline.in(settings.classic().heartbeatMs());
+        nextHeartbeat = WaitDeadline.in(settings.classic().heartbeatMs());
     }
 
     /** Returns false if an error asks the member to join again, and throws other errors. */
     private boolean isCurrent(short code) {
         var error = ErrorCode.of(code);
-        if (!Errors.isAboutMembership(error)) {
+        if (!ErrorCategories.isAboutMembership(error)) {
             Client.check(code, null);
             return true;
         }
@@ -111,7 +111,7 @@ final class ClassicMembership implements Membership {
             commit();
         } catch (ApiException e) {
             // Only a commit that has not reached the coordinator is worth waiting for.
-            if (!Errors.isAboutMembership(e.error()) && !Errors.isAboutLeaders(e.error())) {
+            if (!ErrorCategories.isAboutMembership(e.error()) && !ErrorCategories.isAboutLeaders(e.error())) {
                 throw e;
             }
         }
@@ -121,14 +121,14 @@ final class ClassicMembership implements Membership {
     private void join(List<String> topics) {
         subscribed = topics;
         sharedOut = Map.of();
-        byte[] subscription = ConsumerProtocol.subscription(topics);
+        byte[] subscription = ConsumerProtocolCodec.subscription(topics);
         var joined = (JoinGroupResponse) askInRebalance(new JoinGroupRequest()
                 .groupId(settings.group())
                 .sessionTimeoutMs(settings.classic().sessionMs())
                 .rebalanceTimeoutMs(settings.rebalanceMs())
                 .memberId(memberId)
                 .groupInstanceId(settings.instanceId())
-                .protocolType(ConsumerProtocol.TYPE)
+                .protocolType(ConsumerProtocolCodec.TYPE)
                 .protocols(settings.classic().assignors().stream()
                         .map(assignor -> new JoinGroupRequest.JoinGroupRequestProtocol()
                                 .name(assignor.protocolName())
@@ -150,18 +150,18 @@ final class ClassicMembership implements Membership {
                 .generationId(generation)
                 .memberId(memberId)
                 .groupInstanceId(settings.instanceId())
-                .protocolType(ConsumerProtocol.TYPE)
+                .protocolType(ConsumerProtocolCodec.TYPE)
                 .protocolName(joined.protocolName())
                 .assignments(memberId.equals(joined.leader()) ? shareOut(joined) : List.of()));
         if (isCurrent(synced.errorCode())) {
-            target = ConsumerProtocol.partitions(synced.assignment())
+            target = ConsumerProtocolCodec.partitions(synced.assignment())
                     .orElseThrow(() -> new ApiException(
                             ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
                             "The member " + joined.leader()
                                     + ", which leads the group, has sent a malformed assignment."
                                     + " Stop that member, or use another group."));
             mustJoin = false;
-            nextHeartbeat = Deadline.in(settings.classic().heartbeatMs());
+            nextHeartbeat = WaitDeadline.in(settings.classic().heartbeatMs());
         }
     }
 
@@ -174,7 +174,8 @@ final class ClassicMembership implements Membership {
     }
 
     private List<SyncGroupRequestAssignment> shareOut(JoinGroupResponse joined) {
-        var members = joined.members().stream().map(ConsumerProtocol::member).toList();
+        var members =
+                joined.members().stream().map(ConsumerProtocolCodec::member).toList();
         var topics = members.stream()
                 .flatMap(member -> member.topics().stream())
                 .distinct()
@@ -195,7 +196,7 @@ final class ClassicMembership implements Membership {
         return assignor.assign(members, sharedOut).entrySet().stream()
                 .map(share -> new SyncGroupRequestAssignment()
                         .memberId(share.getKey())
-                        .assignment(ConsumerProtocol.assignment(share.getValue())))
+                        .assignment(ConsumerProtocolCodec.assignment(share.getValue())))
                 .toList();
     }
 

@@ -75,7 +75,7 @@ public final class Client implements AutoCloseable {
     }
 
     private final ClusterChannel channel;
-    private final Patience patience;
+    private final RetryPolicy patience;
     private final Map<String, Integer> coordinators = new HashMap<>();
     private ClientClock clock;
     private Consumer<MetadataResponse> metadataCheck = response -> {};
@@ -104,17 +104,17 @@ public final class Client implements AutoCloseable {
      * @param security closed by the caller, after this client
      */
     public Client(List<HostPort> bootstrap, String clientId, Limits limits, ClientSecurity security) {
-        var network = new Network(clientId, limits.responseMs(), security);
+        var network = new ClientNetwork(clientId, limits.responseMs(), security);
         clock = new SystemClientClock(() -> patience().isOver(), network::poll);
-        patience = new Patience(clock, limits);
-        channel = new SocketClusterChannel(network, new Nodes(network, bootstrap), patience, this::name);
+        patience = new RetryPolicy(clock, limits);
+        channel = new SocketClusterChannel(network, new NodeConnections(network, bootstrap), patience, this::name);
     }
 
     /** A client with another network and another time. It serves all but {@link TopicWriter} and {@link PartitionReader}. */
     public Client(ClusterChannel channel, ClientClock clock, Limits limits) {
         this.channel = channel;
         this.clock = clock;
-        patience = new Patience(clock, limits);
+        patience = new RetryPolicy(clock, limits);
     }
 
     /** Each of these objects looks the leaders up anew. */
@@ -208,7 +208,7 @@ public final class Client implements AutoCloseable {
     }
 
     /** Lets a call fail at once, with THROTTLING_QUOTA_EXCEEDED, if a quota would hold it up beyond a deadline. */
-    public void waitForQuotasUntil(Deadline deadline) {
+    public void waitForQuotasUntil(WaitDeadline deadline) {
         patience.waitForQuotasUntil(deadline);
     }
 
@@ -238,7 +238,7 @@ public final class Client implements AutoCloseable {
     public <R extends ApiMessage> R ask(int nodeId, ApiMessage request) {
         findAddress(nodeId);
         return patience.retrying(
-                () -> call(nodeId, request), response -> has(response, Errors::isLoading), error -> false);
+                () -> call(nodeId, request), response -> has(response, ErrorCategories::isLoading), error -> false);
     }
 
     /** Sends a request to the coordinator of a group. */
@@ -248,7 +248,7 @@ public final class Client implements AutoCloseable {
             // Look up the coordinator again if this broker has stopped or is no longer the coordinator.
             coordinators.remove(group);
             R response = call(node, request);
-            if (!has(response, Errors::missedItsNode)) {
+            if (!has(response, ErrorCategories::missedItsNode)) {
                 coordinators.put(group, node);
             }
             return response;
@@ -370,11 +370,11 @@ public final class Client implements AutoCloseable {
                 .anyMatch(known -> known.apiKey() == api.id() && known.maxVersion() >= version);
     }
 
-    Network network() {
+    ClientNetwork network() {
         return sockets().network();
     }
 
-    Nodes nodes() {
+    NodeConnections nodes() {
         return sockets().nodes();
     }
 
@@ -385,7 +385,7 @@ public final class Client implements AutoCloseable {
         throw new IllegalStateException("This client has no sockets");
     }
 
-    Patience patience() {
+    RetryPolicy patience() {
         return patience;
     }
 
@@ -425,8 +425,8 @@ public final class Client implements AutoCloseable {
     private <R extends ApiMessage> R retrying(Supplier<R> attempt) {
         return patience.retrying(
                 attempt,
-                response -> has(response, Errors::missedItsNode) || isThrottled(response),
-                error -> Errors.missedItsNode(error) || error == ErrorCode.BROKER_NOT_AVAILABLE);
+                response -> has(response, ErrorCategories::missedItsNode) || isThrottled(response),
+                error -> ErrorCategories.missedItsNode(error) || error == ErrorCode.BROKER_NOT_AVAILABLE);
     }
 
     /** Whether a quota has refused all parts of a request. The connection waits before it sends the request again. */

@@ -26,7 +26,7 @@ import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
 
 /**
- * A connection to one node. After the {@link Handshake} it sends its requests one at a time, each in the highest
+ * A connection to one node. After the {@link ConnectionHandshake} it sends its requests one at a time, each in the highest
  * version that both sides know, and pauses for as long as a response says. It never waits for the node: {@link #advance} does what is possible at the moment.
  */
 final class Connection implements AutoCloseable {
@@ -41,23 +41,23 @@ final class Connection implements AutoCloseable {
     private final String clientId;
     private final int setupMs;
     private final ClientSecurity security;
-    private final Handshake handshake;
-    private final Queue<Exchange<?>> exchanges = new ArrayDeque<>();
+    private final ConnectionHandshake handshake;
+    private final Queue<InFlightRequest<?>> exchanges = new ArrayDeque<>();
     private final Queue<ByteBuffer> unwritten = new ArrayDeque<>();
     /** The size and the correlation id of the next response. */
     private final ByteBuffer prefix = ByteBuffer.allocate(2 * Integer.BYTES);
 
-    private Transport link;
+    private TransportLayer link;
     /** The request of the handshake that is due or under way; null if other requests may be sent. */
-    private Handshake.Step step;
+    private ConnectionHandshake.Step step;
 
     private boolean wasReady;
     private boolean wasAnswered;
     private boolean mayNeedLogin;
-    private Deadline throttle = Deadline.now();
+    private WaitDeadline throttle = WaitDeadline.now();
     private ByteBuffer response;
     private Sent underWay;
-    private Deadline silence = Deadline.never();
+    private WaitDeadline silence = WaitDeadline.never();
     private int correlationId;
     private String failure;
     private ApiException refusal;
@@ -70,7 +70,7 @@ final class Connection implements AutoCloseable {
         this.clientId = clientId;
         this.setupMs = setupMs;
         this.security = security;
-        handshake = new Handshake(
+        handshake = new ConnectionHandshake(
                 greeting(),
                 GREETING_VERSION,
                 address.host(),
@@ -78,7 +78,7 @@ final class Connection implements AutoCloseable {
         step = handshake.first();
         try {
             var candidates = List.of(InetAddress.getAllByName(address.host()));
-            var tcp = new Link(selector, candidates, address.port(), Math.min(CONNECT_TIMEOUT_MS, setupMs));
+            var tcp = new TcpLink(selector, candidates, address.port(), Math.min(CONNECT_TIMEOUT_MS, setupMs));
             link = security.usesTls() ? TlsLink.over(tcp, address, security) : tcp;
         } catch (UnknownHostException e) {
             failure = "there is no host with this name";
@@ -119,7 +119,7 @@ final class Connection implements AutoCloseable {
         return mayNeedLogin;
     }
 
-    /** See {@link Handshake#askForLogin}. */
+    /** See {@link ConnectionHandshake#askForLogin}. */
     void askForLogin() {
         handshake.askForLogin();
     }
@@ -135,8 +135,8 @@ final class Connection implements AutoCloseable {
     }
 
     /** Adds a request behind those that have no response yet. */
-    <R extends ApiMessage> Exchange<R> send(ApiMessage request, int responseMs) {
-        var exchange = new Exchange<R>(request, responseMs);
+    <R extends ApiMessage> InFlightRequest<R> send(ApiMessage request, int responseMs) {
+        var exchange = new InFlightRequest<R>(request, responseMs);
         exchanges.add(exchange);
         if (isOpen()) {
             advance();
@@ -161,7 +161,7 @@ final class Connection implements AutoCloseable {
             } while (maySend());
             // A large message may take longer than the limit, as long as its bytes keep moving.
             if (underWay != null && moved) {
-                silence = Deadline.in(underWay.silenceMs());
+                silence = WaitDeadline.in(underWay.silenceMs());
             } else if (underWay != null && silence.hasPassed()) {
                 throw new SocketTimeoutException();
             }
@@ -187,8 +187,8 @@ final class Connection implements AutoCloseable {
         while (maySend()) {
             var next = exchanges.element();
             try {
-                short version = TopicNames.versionFor(next.request(), versionOf(api(next.request())));
-                int silenceMs = next.responseMs() == Exchange.NO_RESPONSE ? setupMs : next.responseMs();
+                short version = FetchTopicNames.versionFor(next.request(), versionOf(api(next.request())));
+                int silenceMs = next.responseMs() == InFlightRequest.NO_RESPONSE ? setupMs : next.responseMs();
                 begin(next.nextPart(version), version, silenceMs);
                 next.sent();
             } catch (ApiException e) {
@@ -203,11 +203,11 @@ final class Connection implements AutoCloseable {
 
     private short versionOf(ApiKey api) {
         short version = api.id() >= FIRST_OWN_KEY ? api.highestVersion() : handshake.versionOf(api);
-        if (version == Handshake.NO_VERSION) {
+        if (version == ConnectionHandshake.NO_VERSION) {
             throw new ApiException(
                     ErrorCode.UNSUPPORTED_VERSION,
                     "The broker at " + address + " does not support " + api.title() + " requests."
-                            + (handshake.versionOf(ApiKey.METADATA) == Handshake.NO_VERSION
+                            + (handshake.versionOf(ApiKey.METADATA) == ConnectionHandshake.NO_VERSION
                                     ? " This port is for controllers. Use the port for clients."
                                     : ""));
         }
@@ -240,7 +240,7 @@ final class Connection implements AutoCloseable {
                 .forEach(chunk -> unwritten.add(((Chunk.Bytes) chunk).buffer().slice()));
         unwritten.element().putInt(0, writer.sizeBytes() - Integer.BYTES);
         underWay = new Sent(api, version, silenceMs, System.nanoTime());
-        silence = Deadline.in(silenceMs);
+        silence = WaitDeadline.in(silenceMs);
     }
 
     private boolean write() throws IOException {
@@ -255,7 +255,7 @@ final class Connection implements AutoCloseable {
         if (underWay != null
                 && step == null
                 && link.isFlushed()
-                && exchanges.element().responseMs() == Exchange.NO_RESPONSE) {
+                && exchanges.element().responseMs() == InFlightRequest.NO_RESPONSE) {
             underWay = null;
             exchanges.remove().complete(null);
         }
@@ -287,7 +287,7 @@ final class Connection implements AutoCloseable {
                             ? "it answered another request than the one sent"
                             : "it does not answer like a Kafka broker");
         }
-        int maxBytes = step == null ? MAX_RESPONSE_BYTES : Handshake.MAX_RESPONSE_BYTES;
+        int maxBytes = step == null ? MAX_RESPONSE_BYTES : ConnectionHandshake.MAX_RESPONSE_BYTES;
         if (sizeBytes < Integer.BYTES || sizeBytes > maxBytes) {
             throw new IOException("its response has " + sizeBytes + " bytes, and the limit is " + maxBytes);
         }
@@ -304,7 +304,7 @@ final class Connection implements AutoCloseable {
         ResponseHeader.read(reader, underWay.api().responseHeaderVersion(underWay.version()));
         var message = underWay.api().readResponse(reader, underWay.version());
         wasAnswered = true;
-        throttle = Deadline.in(message.throttleTimeMs());
+        throttle = WaitDeadline.in(message.throttleTimeMs());
         exchanges.element().take(message);
         if (exchanges.element().isDone()) {
             exchanges.remove();
@@ -318,19 +318,20 @@ final class Connection implements AutoCloseable {
                 && underWay != null
                 && !wasAnswered
                 && security.mechanism().isEmpty();
-        if (mayNeedTls && Advice.isTlsAlert(prefix)) {
+        if (mayNeedTls && ClientFileAdvice.isTlsAlert(prefix)) {
             refuse(new RefusalException(RefusalException.Kind.PROTOCOL, "it requires TLS"));
         } else if (mayNeedTls && prefix.position() == 0) {
-            close(why + Advice.PERHAPS_TLS);
+            close(why + ClientFileAdvice.PERHAPS_TLS);
         } else {
-            close(mayNeedLogin ? why + Advice.PERHAPS_SASL : why);
+            close(mayNeedLogin ? why + ClientFileAdvice.PERHAPS_SASL : why);
         }
     }
 
     private void refuse(RefusalException cause) {
         refusal = new ApiException(
                 cause.kind().error(),
-                "Cannot connect to " + address + ": " + cause.getMessage() + ". " + Advice.after(cause.kind()));
+                "Cannot connect to " + address + ": " + cause.getMessage() + ". "
+                        + ClientFileAdvice.after(cause.kind()));
         close(cause.getMessage());
     }
 

@@ -13,7 +13,7 @@ import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
 
 /** Membership by the consumer protocol (KIP-848): heartbeats bring the partitions that the coordinator has assigned. */
-final class ConsumerMembership implements Membership {
+final class ConsumerMembership implements GroupMembership {
     private static final int JOIN = 0;
     private static final int LEAVE = -1;
     private static final int LEAVE_FOR_A_WHILE = -2;
@@ -21,7 +21,7 @@ final class ConsumerMembership implements Membership {
     private final Client client;
     private final Topics topics;
     private final OwnedPartitions owned;
-    private final GroupSettings settings;
+    private final GroupMemberSettings settings;
     private String memberId = UUID.randomUUID().toString();
     private int epoch = JOIN;
     private List<String> subscribed = List.of();
@@ -29,10 +29,10 @@ final class ConsumerMembership implements Membership {
     private List<ConsumerGroupHeartbeatResponse.TopicPartitions> target;
 
     private List<ConsumerGroupHeartbeatRequest.TopicPartitions> inEffect = List.of();
-    private Deadline nextHeartbeat = Deadline.now();
+    private WaitDeadline nextHeartbeat = WaitDeadline.now();
     private boolean hasBegun;
 
-    ConsumerMembership(Client client, Topics topics, OwnedPartitions owned, GroupSettings settings) {
+    ConsumerMembership(Client client, Topics topics, OwnedPartitions owned, GroupMemberSettings settings) {
         this.client = client;
         this.topics = topics;
         this.owned = owned;
@@ -58,13 +58,13 @@ final class ConsumerMembership implements Membership {
             epoch = JOIN;
             target = null;
             inEffect = List.of();
-            nextHeartbeat = Deadline.now();
+            nextHeartbeat = WaitDeadline.now();
             return;
         }
         Client.check(response.errorCode(), response.errorMessage());
         memberId = response.memberId() == null ? memberId : response.memberId();
         epoch = response.memberEpoch();
-        nextHeartbeat = Deadline.in(response.heartbeatIntervalMs());
+        nextHeartbeat = WaitDeadline.in(response.heartbeatIntervalMs());
         if (response.assignment() != null) {
             target = response.assignment().topicPartitions();
         }
@@ -106,7 +106,7 @@ final class ConsumerMembership implements Membership {
         if (!taken.equals(inEffect)) {
             // The coordinator learns at once which partitions this member has.
             inEffect = taken;
-            nextHeartbeat = Deadline.now();
+            nextHeartbeat = WaitDeadline.now();
         }
         if (taken.size() < target.size()) {
             throw new ApiException(ErrorCode.UNKNOWN_TOPIC_ID, "An assigned topic is not known yet.");
@@ -119,7 +119,7 @@ final class ConsumerMembership implements Membership {
         try {
             owned.commit(memberId, epoch);
         } catch (ApiException e) {
-            if (Errors.isAboutMembership(e.error())) {
+            if (ErrorCategories.isAboutMembership(e.error())) {
                 // The next attempt needs the new epoch.
                 heartbeat();
             }

@@ -36,15 +36,15 @@ final class ControllerProbe implements AutoCloseable {
             ApiKey.ADD_RAFT_VOTER,
             ApiKey.REMOVE_RAFT_VOTER);
 
-    private final Network network;
+    private final ClientNetwork network;
     private final HostPort broker;
-    private Deadline begin = Deadline.in(BEGIN_MS);
-    private Deadline verdict = Deadline.in(VERDICT_MS);
+    private WaitDeadline begin = WaitDeadline.in(BEGIN_MS);
+    private WaitDeadline verdict = WaitDeadline.in(VERDICT_MS);
     private boolean isOver;
     private Connection connection;
-    private Exchange<DescribeQuorumResponse> question;
+    private InFlightRequest<DescribeQuorumResponse> question;
 
-    ControllerProbe(Network network, HostPort broker, ApiMessage request) {
+    ControllerProbe(ClientNetwork network, HostPort broker, ApiMessage request) {
         this.network = network;
         this.broker = broker;
         isOver = ApiKey.of(request.apiKey()).filter(FORWARDED::contains).isEmpty();
@@ -71,13 +71,13 @@ final class ControllerProbe implements AutoCloseable {
     private void askAgainLater() {
         connection.close();
         question = null;
-        begin = Deadline.in(BEGIN_MS);
-        verdict = Deadline.in(VERDICT_MS);
+        begin = WaitDeadline.in(BEGIN_MS);
+        verdict = WaitDeadline.in(VERDICT_MS);
     }
 
     private boolean wasNotForwarded() {
         return question.failure() == null
-                && Errors.isTemporary(ErrorCode.of(question.response().errorCode()));
+                && ErrorCategories.isTemporary(ErrorCode.of(question.response().errorCode()));
     }
 
     @Override

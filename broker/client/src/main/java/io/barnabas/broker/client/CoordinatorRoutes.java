@@ -43,6 +43,6 @@ final class CoordinatorRoutes implements AdminDriver.KeyRoutes<String> {
     /** If a coordinator does not know a topic, looking for it again does not help. */
     @Override
     public boolean isWorthRetrying(String group, ErrorCode error) {
-        return Errors.isTemporary(error) && !Errors.isAboutLeaders(error);
+        return ErrorCategories.isTemporary(error) && !ErrorCategories.isAboutLeaders(error);
     }
 }

@@ -96,7 +96,7 @@ public final class GroupAdmin {
             return Optional.of("broker " + broker + " does not answer.");
         }
         var error = ErrorCode.of(list.errorCode());
-        if (error != ErrorCode.NONE && !Errors.isTemporary(error)) {
+        if (error != ErrorCode.NONE && !ErrorCategories.isTemporary(error)) {
             throw new ApiException(error, "The groups cannot be listed: " + error.message());
         }
         return error == ErrorCode.NONE ? Optional.empty() : Optional.of(error.message());
@@ -248,7 +248,7 @@ public final class GroupAdmin {
 
     private static GroupDescription.Member classicMember(DescribedGroupMember member, String protocolType) {
         var assignment = GroupDescription.readsTopics("classic", protocolType)
-                ? ConsumerProtocol.partitions(member.memberAssignment())
+                ? ConsumerProtocolCodec.partitions(member.memberAssignment())
                 : Optional.of(List.<TopicPartition>of());
         return new GroupDescription.Member(
                 member.memberId(),

@@ -40,7 +40,7 @@ public record GroupDescription(
     static boolean readsTopics(String type, String protocolType) {
         return type.equals(SHARE)
                 || type.equals(STREAMS)
-                || protocolType.equals(ConsumerProtocol.TYPE)
+                || protocolType.equals(ConsumerProtocolCodec.TYPE)
                 || protocolType.isEmpty();
     }
 

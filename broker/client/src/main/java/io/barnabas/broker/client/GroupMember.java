@@ -2,7 +2,7 @@ package io.barnabas.broker.client;
 
 import java.util.Optional;
 
-import io.barnabas.broker.client.GroupSettings.Protocol;
+import io.barnabas.broker.client.GroupMemberSettings.Protocol;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 
@@ -23,17 +23,21 @@ public final class GroupMember implements RecordSource {
     private final Client client;
     private final PartitionReader reader;
     private final Subscription subscription;
-    private final GroupSettings settings;
+    private final GroupMemberSettings settings;
     private final OwnedPartitions owned;
-    private Membership membership;
+    private GroupMembership membership;
     private boolean mayFallBack;
-    private Deadline nextAttempt = Deadline.now();
-    private Deadline nextCommit;
+    private WaitDeadline nextAttempt = WaitDeadline.now();
+    private WaitDeadline nextCommit;
     private String trouble;
 
     /** Joins at one of the first polls. */
     public GroupMember(
-            Client client, Topics topics, PartitionReader reader, Subscription subscription, GroupSettings settings) {
+            Client client,
+            Topics topics,
+            PartitionReader reader,
+            Subscription subscription,
+            GroupMemberSettings settings) {
         this.client = client;
         this.reader = reader;
         this.subscription = subscription;
@@ -43,11 +47,11 @@ public final class GroupMember implements RecordSource {
                 ? classic()
                 : new ConsumerMembership(client, topics, owned, settings);
         mayFallBack = settings.protocol() == Protocol.EITHER;
-        nextCommit = Deadline.in(settings.commitIntervalMs());
+        nextCommit = WaitDeadline.in(settings.commitIntervalMs());
         subscription.watch(reader.leaders());
     }
 
-    private Membership classic() {
+    private GroupMembership classic() {
         return new ClassicMembership(client, reader.leaders(), owned, settings);
     }
 
@@ -76,19 +80,19 @@ public final class GroupMember implements RecordSource {
 
     private void attend() {
         var topics = subscription.topics(reader.leaders());
-        var silence = Deadline.in(RESPONSE_MS / 2);
+        var silence = WaitDeadline.in(RESPONSE_MS / 2);
         try {
             run(Client.Limits.once(Math.min(RESPONSE_MS, client.responseMs())), () -> {
                 membership.advance(topics);
                 if (nextCommit.hasPassed()) {
-                    nextCommit = Deadline.in(settings.commitIntervalMs());
+                    nextCommit = WaitDeadline.in(settings.commitIntervalMs());
                     membership.commit();
                 }
             });
             trouble = null;
         } catch (ApiException e) {
             // After a long wait the records get their turn.
-            nextAttempt = Deadline.in(silence.hasPassed() ? RESPONSE_MS / 2 : BACKOFF_MS);
+            nextAttempt = WaitDeadline.in(silence.hasPassed() ? RESPONSE_MS / 2 : BACKOFF_MS);
             survive(e);
         }
     }
@@ -98,7 +102,7 @@ public final class GroupMember implements RecordSource {
         if (isRefused && mayFallBack && !membership.isKnown()) {
             mayFallBack = false;
             membership = classic();
-        } else if (Errors.isTemporary(e.error()) || Errors.isAboutMembership(e.error())) {
+        } else if (ErrorCategories.isTemporary(e.error()) || ErrorCategories.isAboutMembership(e.error())) {
             trouble = e.getMessage();
             reader.leaders().doubt();
         } else {
@@ -131,7 +135,7 @@ public final class GroupMember implements RecordSource {
      */
     @Override
     public void close() {
-        client.giveUpWhen(Deadline.in(2L * FAREWELL_MS)::hasPassed);
+        client.giveUpWhen(WaitDeadline.in(2L * FAREWELL_MS)::hasPassed);
         try {
             commitAtLast();
         } finally {
@@ -151,7 +155,7 @@ public final class GroupMember implements RecordSource {
                 run(Client.Limits.once(FAREWELL_MS), membership::commit);
                 return;
             } catch (ApiException e) {
-                boolean mayWork = Errors.isTemporary(e.error()) || e.error() == ErrorCode.STALE_MEMBER_EPOCH;
+                boolean mayWork = ErrorCategories.isTemporary(e.error()) || e.error() == ErrorCode.STALE_MEMBER_EPOCH;
                 if (!mayWork || !retries.another()) {
                     throw new ApiException(
                             e.error(),

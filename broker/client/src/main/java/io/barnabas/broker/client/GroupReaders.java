@@ -37,7 +37,7 @@ public record GroupReaders(int members, List<String> topics) {
                     .filter(group ->
                             groupType.equalsIgnoreCase(group.groupType().isEmpty() ? CLASSIC : group.groupType()))
                     .filter(group ->
-                            !groupType.equals(CLASSIC) || group.protocolType().equals(ConsumerProtocol.TYPE))
+                            !groupType.equals(CLASSIC) || group.protocolType().equals(ConsumerProtocolCodec.TYPE))
                     .map(ListedGroup::groupId)
                     .toList();
             return driver.<GroupReaders, R>run(

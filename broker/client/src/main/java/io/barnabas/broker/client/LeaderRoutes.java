@@ -43,7 +43,7 @@ final class LeaderRoutes implements AdminDriver.KeyRoutes<TopicPartition> {
     /** A partition that the cluster does not have is not worth waiting for. */
     @Override
     public boolean isWorthRetrying(TopicPartition partition, ErrorCode error) {
-        return Errors.isTemporary(error)
+        return ErrorCategories.isTemporary(error)
                 && layout(partition.topic()).whyNoAnswer(partition.partition()) != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.barnabas.broker.client.balance.DiskSpace;
+import io.barnabas.broker.planner.DiskSpace;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeLogDirsResponse;

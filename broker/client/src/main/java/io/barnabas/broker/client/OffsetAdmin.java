@@ -109,14 +109,16 @@ public final class OffsetAdmin {
     }
 
     /** Where share groups stand, in one attempt. */
-    public AdminResults<String, Map<TopicPartition, ShareOffsets.Stored>> ofShareGroups(Collection<String> groups) {
-        return driver.<Map<TopicPartition, ShareOffsets.Stored>, DescribeShareGroupOffsetsResponse>run(
+    public AdminResults<String, Map<TopicPartition, ShareGroupOffsets.Stored>> ofShareGroups(
+            Collection<String> groups) {
+        return driver.<Map<TopicPartition, ShareGroupOffsets.Stored>, DescribeShareGroupOffsetsResponse>run(
                 groups,
                 CoordinatorRoutes.GROUPS_AT_ONCE,
                 0,
-                ShareOffsets::request,
+                ShareGroupOffsets::request,
                 (asked, response, results) -> response.groups()
-                        .forEach(group -> results.put(group.groupId(), group.errorCode(), ShareOffsets.read(group))));
+                        .forEach(group ->
+                                results.put(group.groupId(), group.errorCode(), ShareGroupOffsets.read(group))));
     }
 
     /**

@@ -20,11 +20,11 @@ final class OwnedPartitions {
     /** After a jump or in a new topic of the same name, the same offset is not the same progress. */
     private record Committed(ReadPosition position, long offset) {}
 
-    OwnedPartitions(Client client, Topics topics, PartitionReader reader, GroupSettings settings) {
+    OwnedPartitions(Client client, Topics topics, PartitionReader reader, GroupMemberSettings settings) {
         this.topics = topics;
         this.reader = reader;
         offsets = new GroupOffsets(client, topics, settings.group());
-        commits = settings.commitIntervalMs() != GroupSettings.NO_COMMITS;
+        commits = settings.commitIntervalMs() != GroupMemberSettings.NO_COMMITS;
     }
 
     Set<TopicPartition> all() {

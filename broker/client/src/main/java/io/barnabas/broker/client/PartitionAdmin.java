@@ -151,7 +151,7 @@ public final class PartitionAdmin {
                 topics.remember(topic);
             }
             var failed = described.failed();
-            boolean mayPass = !failed.isEmpty() && failed.values().stream().allMatch(Errors::isTemporary);
+            boolean mayPass = !failed.isEmpty() && failed.values().stream().allMatch(ErrorCategories::isTemporary);
             open = mayPass && retries.another() ? List.copyOf(failed.keySet()) : List.of();
         }
         return partitionsOf(described.orThrow("The offsets of").values());
@@ -204,7 +204,7 @@ public final class PartitionAdmin {
                     }
                 });
         fetched.failed().forEach((partition, error) -> {
-            if (!answers.containsKey(partition) && !Errors.isTemporary(error)) {
+            if (!answers.containsKey(partition) && !ErrorCategories.isTemporary(error)) {
                 throw new ApiException(error, "Topic " + partition.topic() + " cannot be read: " + error.message());
             }
         });
@@ -233,7 +233,7 @@ public final class PartitionAdmin {
     public SortedMap<TopicPartition, List<ProducerState>> openTransactions(Collection<TopicPartition> partitions) {
         var open = openTransactions(partitions, RetryWindow.USUAL_MS);
         open.failed().values().stream()
-                .filter(error -> !Errors.isTemporary(error))
+                .filter(error -> !ErrorCategories.isTemporary(error))
                 .forEach(error -> Client.check(error.code(), null));
         if (!open.failed().isEmpty()) {
             throw new ApiException(

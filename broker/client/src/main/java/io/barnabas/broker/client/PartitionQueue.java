@@ -20,8 +20,8 @@ final class PartitionQueue {
 
     private final int partition;
     private final WriterSettings settings;
-    private final Deque<Outgoing> waiting = new ArrayDeque<>();
-    private final List<Outgoing> batched = new ArrayList<>();
+    private final Deque<PendingRecord> waiting = new ArrayDeque<>();
+    private final List<PendingRecord> batched = new ArrayList<>();
     private long waitingBytes;
     private long maxBatchBytes;
     private long batchedBytes;
@@ -29,8 +29,8 @@ final class PartitionQueue {
     private int failures;
     private boolean isInDoubt;
     private boolean isUnderWay;
-    private Deadline pause = Deadline.now();
-    private Deadline standstill = Deadline.in(STANDSTILL_MS);
+    private WaitDeadline pause = WaitDeadline.now();
+    private WaitDeadline standstill = WaitDeadline.in(STANDSTILL_MS);
     private String lastError;
     private int sequence;
     private int epochsUsed;
@@ -45,7 +45,7 @@ final class PartitionQueue {
         return partition;
     }
 
-    void add(Outgoing record) {
+    void add(PendingRecord record) {
         waiting.add(record);
         waitingBytes += record.sizeBytes();
     }
@@ -61,7 +61,7 @@ final class PartitionQueue {
     }
 
     /** The oldest record; null if there is none. */
-    Outgoing oldest() {
+    PendingRecord oldest() {
         return batched.isEmpty() ? waiting.peek() : batched.get(0);
     }
 
@@ -102,7 +102,7 @@ final class PartitionQueue {
         return batch.duplicate();
     }
 
-    private Outgoing takeWaiting() {
+    private PendingRecord takeWaiting() {
         waitingBytes -= waiting.element().sizeBytes();
         return waiting.remove();
     }
@@ -112,11 +112,11 @@ final class PartitionQueue {
     }
 
     /** Removes the records of the batch, because the leader has written them. */
-    List<Outgoing> acknowledge() {
+    List<PendingRecord> acknowledge() {
         sequence = RecordBatch.sequenceAfter(sequence, batched.size());
         isInDoubt = false;
         lastError = null;
-        standstill = Deadline.in(STANDSTILL_MS);
+        standstill = WaitDeadline.in(STANDSTILL_MS);
         return dissolve();
     }
 
@@ -130,7 +130,7 @@ final class PartitionQueue {
         isUnderWay = false;
         isInDoubt |= mayBeWritten;
         lastError = error;
-        pause = Deadline.in(settings.retries().backoffMs());
+        pause = WaitDeadline.in(settings.retries().backoffMs());
         failures += counts ? 1 : 0;
         return failures <= settings.retries().count();
     }
@@ -149,15 +149,15 @@ final class PartitionQueue {
     void renumber(String error) {
         isInDoubt = true;
         lastError = error;
-        pause = Deadline.in(settings.retries().backoffMs());
+        pause = WaitDeadline.in(settings.retries().backoffMs());
         putBack(dissolve());
     }
 
     /** Removes the records at these places in the batch; all of them if no place is named. */
-    List<Outgoing> refuse(Set<Integer> places) {
+    List<PendingRecord> refuse(Set<Integer> places) {
         var records = dissolve();
-        List<Outgoing> refused = new ArrayList<>();
-        List<Outgoing> innocent = new ArrayList<>();
+        List<PendingRecord> refused = new ArrayList<>();
+        List<PendingRecord> innocent = new ArrayList<>();
         for (int place = 0; place < records.size(); place++) {
             (places.contains(place) ? refused : innocent).add(records.get(place));
         }
@@ -169,8 +169,8 @@ final class PartitionQueue {
     }
 
     /** Removes the records whose time is over. */
-    List<Outgoing> expire() {
-        List<Outgoing> expired = new ArrayList<>();
+    List<PendingRecord> expire() {
+        List<PendingRecord> expired = new ArrayList<>();
         if (!batched.isEmpty() && batched.get(0).expiry().hasPassed()) {
             isInDoubt |= isUnderWay;
             expired.addAll(dissolve());
@@ -182,15 +182,15 @@ final class PartitionQueue {
     }
 
     /** Removes all records. */
-    List<Outgoing> clear() {
-        List<Outgoing> all = new ArrayList<>(dissolve());
+    List<PendingRecord> clear() {
+        List<PendingRecord> all = new ArrayList<>(dissolve());
         while (!waiting.isEmpty()) {
             all.add(takeWaiting());
         }
         return all;
     }
 
-    private List<Outgoing> dissolve() {
+    private List<PendingRecord> dissolve() {
         if (isInDoubt) {
             // If the leader has the batch, it would take the next one with its sequence number for a repetition. A new
             // epoch begins at 0 again, and also keeps the leader from writing the old batch after the next one.
@@ -206,7 +206,7 @@ final class PartitionQueue {
         return records;
     }
 
-    private void putBack(List<Outgoing> records) {
+    private void putBack(List<PendingRecord> records) {
         for (int place = records.size() - 1; place >= 0; place--) {
             waiting.addFirst(records.get(place));
             waitingBytes += records.get(place).sizeBytes();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.Nodes.Lane;
+import io.barnabas.broker.client.NodeConnections.Lane;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -36,10 +36,10 @@ public final class PartitionReader implements RecordSource {
     }
 
     private record Request(
-            Exchange<ApiMessage> exchange, Map<TopicPartition, ReadPosition> asked, Map<Uuid, String> names) {}
+            InFlightRequest<ApiMessage> exchange, Map<TopicPartition, ReadPosition> asked, Map<Uuid, String> names) {}
 
     private final Client client;
-    private final Leaders leaders;
+    private final LeaderCache leaders;
     private final ReaderSettings settings;
     /** The partition that had no records for the longest time comes first, so that none waits for the others forever. */
     private final Map<TopicPartition, ReadPosition> positions = new LinkedHashMap<>();
@@ -49,7 +49,7 @@ public final class PartitionReader implements RecordSource {
     public PartitionReader(Client client, Topics topics, ReaderSettings settings) {
         this.client = client;
         this.settings = settings;
-        leaders = new Leaders(client, topics);
+        leaders = new LeaderCache(client, topics);
     }
 
     /** Lets brokers create the topics that are read, if their configuration allows that. */
@@ -105,19 +105,19 @@ public final class PartitionReader implements RecordSource {
         return positions.get(partition);
     }
 
-    Leaders leaders() {
+    LeaderCache leaders() {
         return leaders;
     }
 
     @Override
     public void poll(int maxWaitMs, Sink sink) {
-        var end = Deadline.in(maxWaitMs);
+        var end = WaitDeadline.in(maxWaitMs);
         int updates = leaders.updates();
         leaders.advance();
         boolean wasAnswered = collect(sink);
         while (!wasAnswered && leaders.updates() == updates) {
             ask(maxWaitMs);
-            client.network().poll(Math.max(1, end.leftMs(Network.TICK_MS)));
+            client.network().poll(Math.max(1, end.leftMs(ClientNetwork.TICK_MS)));
             leaders.advance();
             wasAnswered = collect(sink) || end.hasPassed();
         }
@@ -137,7 +137,7 @@ public final class PartitionReader implements RecordSource {
     private int leader(ReadPosition position) {
         var partition = position.partition();
         var layout = leaders.layouts().get(partition.topic());
-        if (layout != null && layout.error() != ErrorCode.NONE && !Errors.isTemporary(layout.error())) {
+        if (layout != null && layout.error() != ErrorCode.NONE && !ErrorCategories.isTemporary(layout.error())) {
             throw Topics.unusable(partition.topic(), layout.error());
         }
         if (layout != null && layout.exists() && !position.belongsTo(layout.id())) {
@@ -201,7 +201,7 @@ public final class PartitionReader implements RecordSource {
         request.asked().values().removeIf(position -> !position.equals(positions.get(position.partition())));
         try {
             var failure = request.exchange().failure();
-            if (failure != null && Errors.isTemporary(failure.error())) {
+            if (failure != null && ErrorCategories.isTemporary(failure.error())) {
                 return;
             }
             if (request.exchange().response() instanceof FetchResponse records) {
@@ -263,7 +263,7 @@ public final class PartitionReader implements RecordSource {
     }
 
     private static void requireTemporary(TopicPartition partition, ErrorCode error) {
-        if (!Errors.isTemporary(error)) {
+        if (!ErrorCategories.isTemporary(error)) {
             throw new ApiException(error, "Partition " + partition + " cannot be read: " + error.message());
         }
     }

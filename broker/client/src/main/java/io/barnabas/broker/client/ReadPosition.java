@@ -22,7 +22,7 @@ final class ReadPosition {
     private Uuid topicId = Uuid.ZERO;
     private int leaderEpoch = RecordBatch.NO_LEADER_EPOCH;
     private long answerNanos = System.nanoTime();
-    private Deadline pause = Deadline.now();
+    private WaitDeadline pause = WaitDeadline.now();
     private boolean isUnderWay;
 
     private ReadPosition(TopicPartition partition, long offset, long time) {
@@ -87,7 +87,7 @@ final class ReadPosition {
         boolean wasUnderWay = isUnderWay;
         if (wasUnderWay) {
             isUnderWay = false;
-            pause = Deadline.in(BACKOFF_MS);
+            pause = WaitDeadline.in(BACKOFF_MS);
         }
         return wasUnderWay;
     }

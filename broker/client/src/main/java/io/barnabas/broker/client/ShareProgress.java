@@ -41,14 +41,14 @@ public record ShareProgress(
 
     /** Asks the coordinator and the leaders about all partitions of a share group. */
     public static List<ShareProgress> of(Client client, Topics topics, GroupDescription group) {
-        var stored = new ShareOffsets(client, group.id()).stored();
+        var stored = new ShareGroupOffsets(client, group.id()).stored();
         Map<TopicPartition, Integer> readers = new HashMap<>();
         Map<String, GroupDescription.Member> members = new HashMap<>();
         for (var member : group.members()) {
             members.put(member.id(), member);
             member.assignment().forEach(partition -> readers.merge(partition, 1, Integer::sum));
         }
-        readers.keySet().forEach(partition -> stored.putIfAbsent(partition, ShareOffsets.Stored.UNKNOWN));
+        readers.keySet().forEach(partition -> stored.putIfAbsent(partition, ShareGroupOffsets.Stored.UNKNOWN));
         var ends = topics.offsetsNow(stored.keySet(), Topics.LATEST);
         var reports = reports(client, group.id(), stored.keySet());
         var all = new ArrayList<ShareProgress>();

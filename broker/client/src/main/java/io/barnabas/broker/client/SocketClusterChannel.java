@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
-import io.barnabas.broker.client.Nodes.Lane;
+import io.barnabas.broker.client.NodeConnections.Lane;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -17,7 +17,8 @@ import io.barnabas.protocol.wire.ApiMessage;
  *
  * @param names what to call a node in a sentence
  */
-record SocketClusterChannel(Network network, Nodes nodes, Patience patience, IntFunction<String> names)
+record SocketClusterChannel(
+        ClientNetwork network, NodeConnections nodes, RetryPolicy patience, IntFunction<String> names)
         implements ClusterChannel {
     @Override
     public void remember(int nodeId, String host, int port) {
@@ -37,7 +38,7 @@ record SocketClusterChannel(Network network, Nodes nodes, Patience patience, Int
     @Override
     public Map<Integer, ApiMessage> sendAll(Map<Integer, ? extends ApiMessage> requests) {
         Map<Integer, Connection> connections = new LinkedHashMap<>();
-        Map<Integer, Exchange<ApiMessage>> exchanges = new HashMap<>();
+        Map<Integer, InFlightRequest<ApiMessage>> exchanges = new HashMap<>();
         requests.forEach((node, request) -> {
             if (nodes.knows(node)) {
                 connections.put(node, nodes.to(node, Lane.OTHER));

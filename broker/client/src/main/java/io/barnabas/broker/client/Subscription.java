@@ -26,7 +26,7 @@ public final class Subscription {
     }
 
     /** Has the topics looked up from now on. */
-    void watch(Leaders leaders) {
+    void watch(LeaderCache leaders) {
         if (names == null) {
             leaders.watchAll();
         } else {
@@ -40,7 +40,7 @@ public final class Subscription {
      *
      * @throws io.barnabas.protocol.ApiException if a named topic cannot exist or must not be read
      */
-    List<String> topics(Leaders leaders) {
+    List<String> topics(LeaderCache leaders) {
         if (names == null) {
             return leaders.layouts().entrySet().stream()
                     .filter(topic -> topic.getValue().exists() && pattern.test(topic.getKey()))
@@ -51,7 +51,7 @@ public final class Subscription {
         }
         for (var name : names) {
             var layout = leaders.layouts().get(name);
-            if (layout == null || Errors.isTemporary(layout.error())) {
+            if (layout == null || ErrorCategories.isTemporary(layout.error())) {
                 leaders.doubt();
             } else if (layout.error() != ErrorCode.NONE) {
                 throw Topics.unusable(name, layout.error());

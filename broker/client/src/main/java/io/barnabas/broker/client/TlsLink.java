@@ -10,14 +10,14 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
 import io.barnabas.broker.client.security.ClientSecurity;
-import io.barnabas.broker.client.security.TlsFailures;
+import io.barnabas.broker.client.security.ClientTlsFailures;
 
-/** TLS over a {@link Link}. The handshake advances with each read and write, and takes no bytes until it is done. */
-final class TlsLink implements Transport {
+/** TLS over a {@link TcpLink}. The handshake advances with each read and write, and takes no bytes until it is done. */
+final class TlsLink implements TransportLayer {
     /** So many records fit into each buffer, so that large messages need few system calls. */
     private static final int RECORDS = 4;
 
-    private final Link link;
+    private final TcpLink link;
     private final SSLEngine engine;
     // Each buffer has its content between position and limit.
     private final ByteBuffer received;
@@ -30,7 +30,7 @@ final class TlsLink implements Transport {
     /** Why no more bytes will come. The ones before that may contain an alert, which says more. */
     private IOException end;
 
-    private TlsLink(Link link, SSLEngine engine) {
+    private TlsLink(TcpLink link, SSLEngine engine) {
         this.link = link;
         this.engine = engine;
         int bytes = RECORDS * engine.getSession().getPacketBufferSize();
@@ -39,7 +39,7 @@ final class TlsLink implements Transport {
         encrypted = ByteBuffer.allocate(bytes).flip();
     }
 
-    static Transport over(Link link, HostPort address, ClientSecurity security) {
+    static TransportLayer over(TcpLink link, HostPort address, ClientSecurity security) {
         return new TlsLink(link, security.newEngine(address.host(), address.port()));
     }
 
@@ -168,7 +168,7 @@ final class TlsLink implements Transport {
     }
 
     private IOException explained(SSLException failure) {
-        var refusal = TlsFailures.refusalIn(failure, engine.getPeerHost());
+        var refusal = ClientTlsFailures.refusalIn(failure, engine.getPeerHost());
         return refusal.isPresent() ? refusal.orElseThrow() : new IOException("TLS failed: " + failure.getMessage());
     }
 

@@ -37,7 +37,7 @@ public final class TopicWriter {
     private final String topic;
     private final WriterSettings settings;
     private final Losses losses;
-    private final Leaders leaders;
+    private final LeaderCache leaders;
     private final BatchSender sender;
     private final RequestLimit brokerLimit;
     private final Map<Integer, PartitionQueue> queues = new HashMap<>();
@@ -53,7 +53,7 @@ public final class TopicWriter {
         this.settings = settings;
         this.losses = losses;
         brokerLimit = new RequestLimit(client);
-        leaders = new Leaders(client, topics);
+        leaders = new LeaderCache(client, topics);
         leaders.allowCreation();
         leaders.watch(topic);
         sender = new BatchSender(client, leaders, topic, settings, new Bookkeeping());
@@ -82,9 +82,9 @@ public final class TopicWriter {
      * @param value null for a tombstone
      */
     public void add(long number, ByteBuffer key, ByteBuffer value, List<Header> headers) {
-        var record = new Outgoing(number, System.currentTimeMillis(), key, value, headers, Deadline.never());
+        var record = new PendingRecord(number, System.currentTimeMillis(), key, value, headers, WaitDeadline.never());
         try {
-            var blocking = Deadline.in(settings.retries().blockMs());
+            var blocking = WaitDeadline.in(settings.retries().blockMs());
             var layout = awaitTopic(blocking);
             checkSize(record);
             int partition = settings.partitioner().choose(key, record.sizeBytes(), layout);
@@ -96,7 +96,7 @@ public final class TopicWriter {
         }
     }
 
-    private TopicLayout awaitTopic(Deadline blocking) {
+    private TopicLayout awaitTopic(WaitDeadline blocking) {
         // While no broker answers, the topic stays as it was last seen.
         workUntil(this::isTopicSettled, blocking);
         var layout = leaders.layouts().get(topic);
@@ -112,14 +112,14 @@ public final class TopicWriter {
 
     private boolean isTopicSettled() {
         var layout = leaders.layouts().get(topic);
-        if (layout == null || Errors.isTemporary(layout.error())) {
+        if (layout == null || ErrorCategories.isTemporary(layout.error())) {
             leaders.doubt();
             return false;
         }
         return true;
     }
 
-    private void checkSize(Outgoing record) {
+    private void checkSize(PendingRecord record) {
         long sizeBytes = RecordBatch.HEADER_SIZE_BYTES + record.sizeBytes();
         var sizes = settings.sizes();
         if (sizeBytes > Math.min(sizes.requestBytes(), sizes.bufferBytes())) {
@@ -140,7 +140,7 @@ public final class TopicWriter {
         }
     }
 
-    private void awaitRoom(Outgoing record, Deadline blocking) {
+    private void awaitRoom(PendingRecord record, WaitDeadline blocking) {
         long limitBytes = Math.max(0, Math.min(settings.sizes().bufferBytes(), HEAP_BYTES) - record.heapBytes());
         if (!workUntil(() -> bufferedBytes <= limitBytes, blocking)) {
             throw blocked("The buffer is full of records that are not acknowledged.");
@@ -153,7 +153,7 @@ public final class TopicWriter {
                 why + " The record has waited for " + settings.retries().blockMs() + " ms.");
     }
 
-    private void enqueue(Outgoing record, int partition) {
+    private void enqueue(PendingRecord record, int partition) {
         var queue = queues.computeIfAbsent(partition, index -> new PartitionQueue(index, settings));
         queue.add(record);
         bufferedBytes += record.heapBytes();
@@ -161,18 +161,18 @@ public final class TopicWriter {
         if (bytesSinceWork >= settings.sizes().batchBytes()) {
             work(0);
             long backlogBytes = Math.max(BACKLOG_BYTES, settings.sizes().batchBytes());
-            workUntil(() -> queue.waitingBytes() <= backlogBytes || !queue.isMoving(), Deadline.never());
+            workUntil(() -> queue.waitingBytes() <= backlogBytes || !queue.isMoving(), WaitDeadline.never());
         }
     }
 
     /** Waits until each record is acknowledged or given up. */
     public void flush() {
-        workUntil(() -> !isBusy(), Deadline.never());
+        workUntil(() -> !isBusy(), WaitDeadline.never());
     }
 
-    private boolean workUntil(BooleanSupplier isDone, Deadline end) {
+    private boolean workUntil(BooleanSupplier isDone, WaitDeadline end) {
         while (!isDone.getAsBoolean()) {
-            work(end.leftMs(Network.TICK_MS));
+            work(end.leftMs(ClientNetwork.TICK_MS));
             if (end.hasPassed()) {
                 return isDone.getAsBoolean();
             }
@@ -202,21 +202,21 @@ public final class TopicWriter {
 
     private final class Bookkeeping implements BatchSender.Fates {
         @Override
-        public void written(List<Outgoing> records) {
+        public void written(List<PendingRecord> records) {
             release(records);
             acknowledged += records.size();
         }
 
         @Override
-        public void lost(List<Outgoing> records, ApiException cause) {
+        public void lost(List<PendingRecord> records, ApiException cause) {
             if (!records.isEmpty()) {
                 release(records);
                 lost += records.size();
-                losses.lost(records.stream().map(Outgoing::number).toList(), cause);
+                losses.lost(records.stream().map(PendingRecord::number).toList(), cause);
             }
         }
 
-        private void release(List<Outgoing> records) {
+        private void release(List<PendingRecord> records) {
             records.forEach(record -> bufferedBytes -= record.heapBytes());
         }
     }

@@ -70,7 +70,7 @@ public final class Topics {
             if (error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !create) {
                 throw missing(name);
             }
-            if (!Errors.isAboutLeaders(error) || !retries.another()) {
+            if (!ErrorCategories.isAboutLeaders(error) || !retries.another()) {
                 throw unusable(name, error);
             }
         }
@@ -80,7 +80,7 @@ public final class Topics {
     static ApiException unusable(String name, ErrorCode error) {
         return new ApiException(
                 error,
-                Errors.isAboutLeaders(error)
+                ErrorCategories.isAboutLeaders(error)
                         ? "There is no topic " + name + ", and the broker did not create it: auto.create.topics.enable"
                                 + " is false, or no controller is active."
                         : "Topic " + name + " cannot be used: " + error.message());

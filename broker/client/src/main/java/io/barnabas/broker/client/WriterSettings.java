@@ -14,7 +14,7 @@ public record WriterSettings(
         boolean idempotent,
         Compression compression,
         int level,
-        Partitioner partitioner,
+        RecordPartitioner partitioner,
         Sizes sizes,
         Retries retries) {
 

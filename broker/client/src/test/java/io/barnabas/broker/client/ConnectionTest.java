@@ -47,9 +47,9 @@ class ConnectionTest {
         var all = List.of(InetAddress.getByName("127.0.0.2"), second);
         try (var server = new ServerSocket(0, 1, second);
                 var selector = Selector.open();
-                var link = new Link(selector, all, server.getLocalPort(), 5_000)) {
+                var link = new TcpLink(selector, all, server.getLocalPort(), 5_000)) {
             while (!link.connect()) {
-                selector.select(Network.TICK_MS);
+                selector.select(ClientNetwork.TICK_MS);
             }
             try (var accepted = server.accept()) {
                 assertEquals(second, accepted.getLocalAddress());
@@ -99,7 +99,7 @@ class ConnectionTest {
                         ? frame(request.correlationId(), versions(), 3)
                         : frame(request.correlationId(), new DeleteGroupsResponse().throttleTimeMs(200), 0),
                 client -> {
-                    var earliest = Deadline.in(200);
+                    var earliest = WaitDeadline.in(200);
                     client.ask(1, new DeleteGroupsRequest());
                     client.ask(1, new DeleteGroupsRequest());
                     assertTrue(earliest.hasPassed());

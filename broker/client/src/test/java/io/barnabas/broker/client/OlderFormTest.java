@@ -101,21 +101,21 @@ class OlderFormTest {
     @Test
     void aBrokerOfTodayGetsTheRequestAsItIs() {
         var request = new FindCoordinatorRequest().coordinatorKeys(List.of("a", "b"));
-        assertSame(request, new Exchange<>(request, 1).nextPart((short) 4));
+        assertSame(request, new InFlightRequest<>(request, 1).nextPart((short) 4));
     }
 
     @Test
     void topicsWithoutIdsAreFetchedByName() {
         var topic = new FetchRequest.FetchTopic().topic("t");
         var request = new FetchRequest().topics(List.of(topic));
-        assertEquals(12, TopicNames.versionFor(request, (short) 17));
+        assertEquals(12, FetchTopicNames.versionFor(request, (short) 17));
         topic.topicId(Uuid.random());
-        assertEquals(17, TopicNames.versionFor(request, (short) 17));
+        assertEquals(17, FetchTopicNames.versionFor(request, (short) 17));
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals") // As in Client: the request determines the response.
     private <R extends ApiMessage> R ask(ApiMessage request, int version, UnaryOperator<ApiMessage> broker) {
-        var exchange = new Exchange<R>(request, 1);
+        var exchange = new InFlightRequest<R>(request, 1);
         while (!exchange.isDone()) {
             var writer = new WireWriter();
             exchange.nextPart((short) version).write(writer, (short) version);

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-import io.barnabas.junit.bridge.Log;
+import io.barnabas.junit.bridge.BridgedLogger;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.Logger;
@@ -20,12 +20,12 @@ import org.slf4j.spi.SLF4JServiceProvider;
 /** The backend of the broker's own SLF4J. It hands each line to the log of the project under test. */
 public final class LogProvider implements SLF4JServiceProvider {
     private static final ThreadLocal<String> HIDDEN = new ThreadLocal<>();
-    private static volatile Function<String, Log> logs;
+    private static volatile Function<String, BridgedLogger> logs;
 
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
     private final IMarkerFactory markers = new BasicMarkerFactory();
 
-    static void writeTo(Function<String, Log> projectLogs) {
+    static void writeTo(Function<String, BridgedLogger> projectLogs) {
         logs = projectLogs;
     }
 
@@ -70,7 +70,7 @@ public final class LogProvider implements SLF4JServiceProvider {
     public void initialize() {}
 
     private static final class Forwarding extends LegacyAbstractLogger {
-        private final transient Log log;
+        private final transient BridgedLogger log;
 
         Forwarding(String name) {
             this.name = name;

@@ -6,29 +6,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-import io.barnabas.junit.bridge.Log;
-import io.barnabas.junit.bridge.Nodes;
-import io.barnabas.junit.bridge.Users;
+import io.barnabas.junit.bridge.BridgedLogger;
+import io.barnabas.junit.bridge.ClusterUsers;
+import io.barnabas.junit.bridge.EmbeddedNodes;
 import io.barnabas.protocol.NativeLibraries;
 import org.slf4j.LoggerFactory;
 
 /** Prepares the broker's libraries, and starts a cluster. */
-public final class NodeStarter implements Nodes.Starter {
+public final class NodeStarter implements EmbeddedNodes.Starter {
     @Override
-    public Nodes start(Path folder, int count, Map<String, String> config, Users users, Function<String, Log> logs)
+    public EmbeddedNodes start(
+            Path folder,
+            int count,
+            Map<String, String> config,
+            ClusterUsers users,
+            Function<String, BridgedLogger> logs)
             throws IOException {
         prepare(logs);
-        var security = new Security(users);
+        var security = new SecuritySetup(users);
         var ports = new ReservedPorts();
         try {
-            return RunningNodes.start(Layout.of(folder, count, security.addTo(config), ports), security, ports);
+            return RunningNodes.start(
+                    EmbeddedClusterLayout.of(folder, count, security.addTo(config), ports), security, ports);
         } catch (IOException | RuntimeException | Error e) {
             ports.close();
             throw e;
         }
     }
 
-    private static synchronized void prepare(Function<String, Log> logs) {
+    private static synchronized void prepare(Function<String, BridgedLogger> logs) {
         LogProvider.writeTo(logs);
         // SLF4J prints a warning if several threads create the first logger at the same time.
         LoggerFactory.getILoggerFactory();

@@ -5,28 +5,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-import io.barnabas.junit.bridge.Nodes;
+import io.barnabas.junit.bridge.EmbeddedNodes;
 import io.barnabas.metadata.image.PartitionImage;
 
 /** Starts and stops the nodes of a cluster, one change at a time. */
-final class RunningNodes implements Nodes {
-    private final List<Node> controllers;
-    private final List<Node> brokers;
+final class RunningNodes implements EmbeddedNodes {
+    private final List<EmbeddedNode> controllers;
+    private final List<EmbeddedNode> brokers;
     private final ReservedPorts ports;
-    private final Views views;
+    private final MetadataPropagation views;
     private boolean closed;
 
-    private RunningNodes(Layout layout, ReservedPorts ports) {
+    private RunningNodes(EmbeddedClusterLayout layout, ReservedPorts ports) {
         controllers = layout.controllers();
         brokers = layout.brokers();
         this.ports = ports;
-        views = new Views(brokers);
+        views = new MetadataPropagation(brokers);
     }
 
-    static Nodes start(Layout layout, Security security, ReservedPorts ports) {
+    static EmbeddedNodes start(EmbeddedClusterLayout layout, SecuritySetup security, ReservedPorts ports) {
         var nodes = new RunningNodes(layout, ports);
         try {
-            inParallel(nodes.controllers, Node::start);
+            inParallel(nodes.controllers, EmbeddedNode::start);
             nodes.restartStopped();
             if (security.isOn()) {
                 nodes.store(security);
@@ -38,19 +38,22 @@ final class RunningNodes implements Nodes {
         }
     }
 
-    private void store(Security security) {
+    private void store(SecuritySetup security) {
         inParallel(brokers.subList(0, 1), first -> security.storeAt(first.address()));
         views.agreed();
     }
 
     @Override
     public List<Integer> ids() {
-        return brokers.stream().map(Node::id).toList();
+        return brokers.stream().map(EmbeddedNode::id).toList();
     }
 
     @Override
     public List<Integer> running() {
-        return brokers.stream().filter(Node::isRunning).map(Node::id).toList();
+        return brokers.stream()
+                .filter(EmbeddedNode::isRunning)
+                .map(EmbeddedNode::id)
+                .toList();
     }
 
     @Override
@@ -81,7 +84,7 @@ final class RunningNodes implements Nodes {
     @Override
     public synchronized void stop(int id) {
         refuseIfClosed();
-        inParallel(List.of(node(id)), Node::stop);
+        inParallel(List.of(node(id)), EmbeddedNode::stop);
         views.awaitGone(id);
     }
 
@@ -97,20 +100,20 @@ final class RunningNodes implements Nodes {
         startAll(brokers.stream().filter(node -> !node.isRunning()).toList());
     }
 
-    private void startAll(List<Node> nodes) {
-        inParallel(nodes, Node::start);
+    private void startAll(List<EmbeddedNode> nodes) {
+        inParallel(nodes, EmbeddedNode::start);
         nodes.forEach(node -> views.awaitInSync(node.id()));
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        inParallel(brokers, Node::stop);
-        inParallel(controllers, Node::stop);
+        inParallel(brokers, EmbeddedNode::stop);
+        inParallel(controllers, EmbeddedNode::stop);
         ports.close();
     }
 
-    private Node node(int id) {
+    private EmbeddedNode node(int id) {
         return brokers.stream()
                 .filter(node -> node.id() == id)
                 .findFirst()
@@ -128,7 +131,7 @@ final class RunningNodes implements Nodes {
      * Waits for all nodes, and throws the failure of one. The work has threads of its own: the libraries look for their
      * services in the context class loader, and an interrupt of the test would close the node's files.
      */
-    private static void inParallel(List<Node> nodes, Consumer<Node> action) {
+    private static void inParallel(List<EmbeddedNode> nodes, Consumer<EmbeddedNode> action) {
         var all = nodes.stream()
                 .map(node -> CompletableFuture.runAsync(() -> action.accept(node), task -> {
                     var thread = new Thread(null, task, "barnabas-node-" + node.id(), 0, false);

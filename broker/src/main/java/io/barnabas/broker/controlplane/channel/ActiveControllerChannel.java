@@ -17,7 +17,7 @@ import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.controller.ControllerException;
-import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -57,7 +57,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
     private final IntSupplier leaderId;
     private final ControllerChannel local;
     private final Peers peers;
-    private final Supplier<History> history;
+    private final Supplier<MetadataHistory> history;
     private final Timer timer;
     private final Clock clock;
     private volatile BooleanSupplier isQuorumGone = () -> false;
@@ -73,7 +73,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
             IntSupplier leaderId,
             ControllerChannel local,
             Peers peers,
-            Supplier<History> history,
+            Supplier<MetadataHistory> history,
             Timer timer,
             Clock clock) {
         this.history = history;

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-import io.barnabas.broker.request.Principal;
-import io.barnabas.broker.request.Principal.Proof;
+import io.barnabas.broker.request.ClientPrincipal;
+import io.barnabas.broker.request.ClientPrincipal.Proof;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -45,7 +45,7 @@ public final class ForwardedClient {
                     api,
                     version,
                     envelope.clientId(),
-                    new Principal(envelope.principal(), PROOFS.get(envelope.proof())),
+                    new ClientPrincipal(envelope.principal(), PROOFS.get(envelope.proof())),
                     InetAddress.getByAddress(envelope.clientAddress()));
         } catch (UnknownHostException e) {
             throw new ApiException(ErrorCode.INVALID_REQUEST, "The client's address is malformed");

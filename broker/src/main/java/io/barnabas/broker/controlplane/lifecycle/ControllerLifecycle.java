@@ -8,7 +8,7 @@ import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
 import io.barnabas.broker.time.Timer;
-import io.barnabas.metadata.controller.MirrorSupport;
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AddRaftVoterRequest;

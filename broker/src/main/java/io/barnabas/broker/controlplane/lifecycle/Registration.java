@@ -8,8 +8,8 @@ import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
 import io.barnabas.broker.replication.ParallelFetchers;
-import io.barnabas.metadata.controller.MirrorSupport;
-import io.barnabas.metadata.controller.PartitionHeap;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-import io.barnabas.metadata.controller.PartitionHeap;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
 import io.barnabas.metadata.image.MetadataImage;
 
 /**

@@ -1,7 +1,7 @@
 package io.barnabas.broker.controlplane.publisher;
 
 import io.barnabas.metadata.controller.MetadataListener;
-import io.barnabas.metadata.controller.PartitionHeap;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.storage.runtime.HeapShare;
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.format.LogDirContents;
-import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.storage.checkpoint.DamagedFileException;
 import io.barnabas.storage.checkpoint.MetadataPosition;
 import io.barnabas.storage.file.RealDisk;
@@ -65,9 +65,9 @@ public final class LostMetadataCheck {
         try {
             return MetadataPosition.read(new RealDisk(), dir)
                     .map(MetadataPosition::era)
-                    .orElse(History.FIRST_ERA);
+                    .orElse(MetadataHistory.FIRST_ERA);
         } catch (DamagedFileException e) {
-            return History.FIRST_ERA;
+            return MetadataHistory.FIRST_ERA;
         }
     }
 }

@@ -19,7 +19,7 @@ import io.barnabas.metadata.MetadataNode.Lead;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.RecentBatches;
 import io.barnabas.metadata.controller.SnapshotCodec;
-import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.message.MetadataFeedResponse;
@@ -94,9 +94,9 @@ public final class MetadataFeed {
         return poll.answer;
     }
 
-    private static boolean isOfOtherHistory(MetadataFeedRequest request, History history) {
+    private static boolean isOfOtherHistory(MetadataFeedRequest request, MetadataHistory history) {
         return !request.historyEra().isEmpty()
-                && history.contradicts(new History.Position(request.historyEra(), request.lastIndex()));
+                && history.contradicts(new MetadataHistory.Position(request.historyEra(), request.lastIndex()));
     }
 
     /** A request that waits for new metadata. */

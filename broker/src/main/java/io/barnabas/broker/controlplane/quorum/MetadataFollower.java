@@ -16,8 +16,8 @@ import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.SnapshotCodec;
-import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataException;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.message.MetadataFeedResponse;
@@ -168,7 +168,7 @@ public final class MetadataFollower {
     }
 
     private boolean isOfOtherHistory(MetadataFeedResponse response) {
-        var theirs = new History.Position(response.historyEra(), response.historyIndex());
+        var theirs = new MetadataHistory.Position(response.historyEra(), response.historyIndex());
         return response.isOtherHistory()
                 || theirs.index() >= 0 && metadata.image().history().contradicts(theirs);
     }

@@ -12,7 +12,7 @@ import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
-import io.barnabas.metadata.image.History.Position;
+import io.barnabas.metadata.image.MetadataHistory.Position;
 import io.barnabas.metadata.quorum.ForeignQuorumException;
 import io.barnabas.metadata.quorum.RaftTransport;
 import io.barnabas.protocol.ErrorCode;

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.metadata.image.History;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.ScramImage;
 import io.barnabas.protocol.Uuid;
@@ -71,7 +71,7 @@ public final class QuorumUsers {
 
     private static void requireUser(BrokerConfig config, List<UserScramCredentialRecord> users) {
         var listener = config.controllerListenerNames().get(0);
-        var scram = config.securityOf(listener).text(MECHANISM).flatMap(Scram::named);
+        var scram = config.securityOf(listener).text(MECHANISM).flatMap(ScramAlgorithm::named);
         if (scram.isPresent()
                 && config.securityProtocol(listener).usesSasl()
                 && users.stream()
@@ -124,7 +124,7 @@ public final class QuorumUsers {
         }
         var records = new ArrayList<ApiMessage>();
         users.users().forEach(user -> records.addAll(users.credentials(user)));
-        if (!era.equals(History.FIRST_ERA)) {
+        if (!era.equals(MetadataHistory.FIRST_ERA)) {
             records.addAll(MetadataImage.EMPTY.history().begin(Uuid.parse(era)));
         }
         try {

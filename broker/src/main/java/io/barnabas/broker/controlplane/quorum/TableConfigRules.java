@@ -16,7 +16,7 @@ import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.broker.config.GroupConfigs;
 import io.barnabas.broker.config.TopicConfigs;
 import io.barnabas.metadata.controller.ConfigRules;
-import io.barnabas.metadata.controller.Refusal;
+import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 

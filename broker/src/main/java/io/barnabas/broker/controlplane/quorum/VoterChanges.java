@@ -12,7 +12,7 @@ import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.MetadataNode;
-import io.barnabas.metadata.controller.Refusal;
+import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.quorum.VoterChangeException;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;

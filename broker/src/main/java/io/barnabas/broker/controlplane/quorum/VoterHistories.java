@@ -3,8 +3,8 @@ package io.barnabas.broker.controlplane.quorum;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.barnabas.metadata.image.History;
-import io.barnabas.metadata.image.History.Position;
+import io.barnabas.metadata.image.MetadataHistory;
+import io.barnabas.metadata.image.MetadataHistory.Position;
 import io.barnabas.storage.runtime.Clock;
 
 /**
@@ -16,7 +16,7 @@ public final class VoterHistories {
     /** Longer than the pauses between the attempts of a voter to be elected. */
     private static final long REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private final Supplier<History> history;
+    private final Supplier<MetadataHistory> history;
     private final Clock clock;
     /** The last voter with metadata that this one heard of while it had none itself; null if there is none. */
     private volatile Heard heard;
@@ -24,7 +24,7 @@ public final class VoterHistories {
     private record Heard(int nodeId, long atNanos) {}
 
     /** @param history of the committed metadata of this node */
-    public VoterHistories(Supplier<History> history, Clock clock) {
+    public VoterHistories(Supplier<MetadataHistory> history, Clock clock) {
         this.history = history;
         this.clock = clock;
     }

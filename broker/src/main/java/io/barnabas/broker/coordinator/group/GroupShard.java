@@ -15,8 +15,8 @@ import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.Shard;
 import io.barnabas.broker.coordinator.StateOwners;
 import io.barnabas.broker.coordinator.group.classic.ClassicProtocol;
+import io.barnabas.broker.coordinator.group.consumer.ConsumerGroupProtocol;
 import io.barnabas.broker.coordinator.group.consumer.ConsumerHeartbeats;
-import io.barnabas.broker.coordinator.group.consumer.ConsumerProtocol;
 import io.barnabas.broker.coordinator.group.consumer.HeartbeatChecks;
 import io.barnabas.broker.coordinator.group.offsets.OffsetPage;
 import io.barnabas.broker.coordinator.group.offsets.OffsetStore;
@@ -87,7 +87,7 @@ public final class GroupShard implements Shard {
     private final GroupDeletion removals;
     private final Descriptions descriptions;
     private final ClassicProtocol classic;
-    private final ConsumerProtocol consumer;
+    private final ConsumerGroupProtocol consumer;
     private final List<GroupProtocol> protocols = new ArrayList<>();
 
     /**
@@ -118,7 +118,7 @@ public final class GroupShard implements Shard {
         var parts = new ShardParts(config, groups, deadlines, counts, topics, new TopicHashes(), uuids, this::write);
         this.removals = new GroupDeletion(parts, store, protocols);
         this.classic = new ClassicProtocol(parts);
-        this.consumer = new ConsumerProtocol(parts, consumerConfig, classic.rebalance());
+        this.consumer = new ConsumerGroupProtocol(parts, consumerConfig, classic.rebalance());
         protocols.add(classic);
         protocols.add(consumer);
         further.forEach(factory -> protocols.add(factory.apply(parts)));

@@ -330,7 +330,7 @@ public final class ShareShard implements Shard {
         var out = new DecisionBuilder(now);
         dropDeleted(out);
         entries.forEach((key, entry) -> snapshot(key, entry, out));
-        out.effect(new Pruning.Before(logEndOffset));
+        out.effect(new ShareLogPruning.Before(logEndOffset));
         pruneAtMs = Deadlines.NEVER;
         return out.decision();
     }
@@ -403,7 +403,7 @@ public final class ShareShard implements Shard {
         }
         pruneAtMs = Deadlines.NEVER;
         var out = new DecisionBuilder(now);
-        out.effect(new Pruning.Due());
+        out.effect(new ShareLogPruning.Due());
         return out.decision();
     }
 

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.ApiVersionsResponder;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Declaration;
-import io.barnabas.broker.request.Greeter;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
@@ -36,7 +36,7 @@ import io.barnabas.protocol.message.ApiVersionsResponse.ApiVersion;
  * bootstrap servers (KIP-1242). Kafka's controllers do not check the ids, so ours check only those that other nodes send
  * </ul>
  */
-public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Greeter {
+public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, ApiVersionsResponder {
     private static final Pattern SOFTWARE = Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
     private static final int NO_NODE = -1;
@@ -106,7 +106,7 @@ public final class ApiVersionsHandler implements Handler<ApiVersionsRequest>, Gr
             return;
         }
         context.connection().software(request.clientSoftwareName(), request.clientSoftwareVersion());
-        if (request.clientSoftwareName().equals(Peers.SOFTWARE_NAME) && Greeter.mayBeNode(context)) {
+        if (request.clientSoftwareName().equals(Peers.SOFTWARE_NAME) && ApiVersionsResponder.mayBeNode(context)) {
             context.connection().markAsOfNode();
             onNode.accept(context);
         }

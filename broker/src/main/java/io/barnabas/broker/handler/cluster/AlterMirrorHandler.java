@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.cluster;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;
 import io.barnabas.protocol.message.ApiKey;
@@ -19,7 +19,7 @@ import io.barnabas.protocol.message.ApiKey;
  */
 public final class AlterMirrorHandler extends ControllerCallHandler<AlterMirrorRequest, AlterMirrorResponse> {
     public AlterMirrorHandler(ControllerCall<AlterMirrorRequest, AlterMirrorResponse> controller) {
-        super(ApiKey.ALTER_MIRROR, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
+        super(ApiKey.ALTER_MIRROR, Access.cluster(AclOperation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.barnabas.broker.handler.cluster;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
@@ -10,6 +9,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterMoveJobRequest;
 import io.barnabas.protocol.message.AlterMoveJobResponse;
 import io.barnabas.protocol.message.ApiKey;
@@ -21,7 +21,7 @@ public final class AlterMoveJobHandler extends AbstractHandler<AlterMoveJobReque
     private final ControllerCall<AlterMoveJobRequest, AlterMoveJobResponse> controller;
 
     public AlterMoveJobHandler(ControllerCall<AlterMoveJobRequest, AlterMoveJobResponse> controller) {
-        super(ApiKey.ALTER_MOVE_JOB, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.ALTER_MOVE_JOB, Access.cluster(AclOperation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.controller = controller;
     }
 

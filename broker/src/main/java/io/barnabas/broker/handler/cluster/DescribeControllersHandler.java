@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.request.AbstractHandler;
@@ -15,6 +14,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.quorum.QuorumState;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
@@ -31,7 +31,7 @@ public final class DescribeControllersHandler extends AbstractHandler<DescribeCl
 
     /** @param self this node, which knows all controllers */
     public DescribeControllersHandler(Cluster cluster, QuorumMember self, Supplier<QuorumState> quorum) {
-        super(ApiKey.DESCRIBE_CLUSTER, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.DESCRIBE_CLUSTER, Access.cluster(AclOperation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.self = self;
         this.quorum = quorum;

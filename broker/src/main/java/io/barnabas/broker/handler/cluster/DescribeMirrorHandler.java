@@ -4,13 +4,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeMirrorRequest;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
@@ -24,7 +24,7 @@ public final class DescribeMirrorHandler extends AbstractHandler<DescribeMirrorR
 
     /** @param mirror describes the mirror, with its notes if it gets true */
     public DescribeMirrorHandler(Function<Boolean, DescribeMirrorResponse> mirror) {
-        super(ApiKey.DESCRIBE_MIRROR, Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.DESCRIBE_MIRROR, Access.cluster(AclOperation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.mirror = mirror;
     }
 

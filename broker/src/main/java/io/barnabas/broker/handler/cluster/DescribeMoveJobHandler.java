@@ -2,7 +2,6 @@ package io.barnabas.broker.handler.cluster;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
@@ -10,6 +9,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeMoveJobRequest;
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
@@ -22,7 +22,7 @@ public final class DescribeMoveJobHandler extends AbstractHandler<DescribeMoveJo
     private final ControllerCall<DescribeMoveJobRequest, DescribeMoveJobResponse> controller;
 
     public DescribeMoveJobHandler(ControllerCall<DescribeMoveJobRequest, DescribeMoveJobResponse> controller) {
-        super(ApiKey.DESCRIBE_MOVE_JOB, Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.DESCRIBE_MOVE_JOB, Access.cluster(AclOperation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.controller = controller;
     }
 

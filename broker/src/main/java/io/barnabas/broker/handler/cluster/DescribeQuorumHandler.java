@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.cluster;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
@@ -20,7 +20,7 @@ public final class DescribeQuorumHandler extends ControllerCallHandler<DescribeQ
     public DescribeQuorumHandler(ControllerCall<DescribeQuorumRequest, DescribeQuorumResponse> controller) {
         super(
                 ApiKey.DESCRIBE_QUORUM,
-                Access.cluster(Operation.DESCRIBE),
+                Access.cluster(AclOperation.DESCRIBE),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME,
                 controller);

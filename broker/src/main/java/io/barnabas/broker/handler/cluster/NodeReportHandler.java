@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.groups.RebalanceEntry;
 import io.barnabas.broker.groups.RebalanceLog;
@@ -20,6 +19,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.NodeReportRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
@@ -72,7 +72,7 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
             return ofController(request.onlyVoters() ? controller.own() : controller, context, request);
         }
         if (request.onlyStrayLogs()) {
-            return context.allowsOnClusterQuietly(Operation.DESCRIBE)
+            return context.allowsOnClusterQuietly(AclOperation.DESCRIBE)
                     ? strayLogs.get().thenApply(new NodeReportResponse()::strayLogs)
                     : CompletableFuture.completedFuture(new NodeReportResponse());
         }
@@ -85,8 +85,8 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
         }
         telemetry.report(response);
         response.topics()
-                .removeIf(topic -> !context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()));
-        if (!context.allowsOnClusterQuietly(Operation.DESCRIBE)) {
+                .removeIf(topic -> !context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()));
+        if (!context.allowsOnClusterQuietly(AclOperation.DESCRIBE)) {
             response.produceTimes().replaceAll(count -> 0L);
         }
         return CompletableFuture.completedFuture(response);
@@ -98,7 +98,7 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
      */
     private static CompletionStage<NodeReportResponse> ofController(
             ControllerChannel controller, RequestContext context, NodeReportRequest request) {
-        if (!context.allowsOnClusterQuietly(Operation.DESCRIBE)) {
+        if (!context.allowsOnClusterQuietly(AclOperation.DESCRIBE)) {
             return CompletableFuture.completedFuture(new NodeReportResponse());
         }
         return controller
@@ -117,7 +117,7 @@ public final class NodeReportHandler extends AbstractHandler<NodeReportRequest> 
             known = Map.of(request.groupId(), rebalances.of(request.groupId()));
         }
         var rebalances = known.entrySet().stream()
-                .filter(group -> context.allowsQuietly(Operation.DESCRIBE, ResourceType.GROUP, group.getKey()))
+                .filter(group -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, group.getKey()))
                 .flatMap(group -> group.getValue().stream().map(entry -> entry.report(group.getKey())))
                 .sorted(Comparator.comparingLong(GroupRebalance::beganMs))
                 .toList();

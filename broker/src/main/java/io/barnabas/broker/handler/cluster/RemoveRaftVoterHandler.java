@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.cluster;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RemoveRaftVoterRequest;
 import io.barnabas.protocol.message.RemoveRaftVoterResponse;
@@ -16,7 +16,12 @@ import io.barnabas.protocol.message.RemoveRaftVoterResponse;
 public final class RemoveRaftVoterHandler
         extends ControllerCallHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse> {
     public RemoveRaftVoterHandler(ControllerCall<RemoveRaftVoterRequest, RemoveRaftVoterResponse> controller) {
-        super(ApiKey.REMOVE_RAFT_VOTER, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
+        super(
+                ApiKey.REMOVE_RAFT_VOTER,
+                Access.cluster(AclOperation.ALTER),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME,
+                controller);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.barnabas.broker.handler.cluster;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.request.AbstractHandler;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RestoreTopicRequest;
 import io.barnabas.protocol.message.RestoreTopicRequest.RestoredTopicConfig;
@@ -27,7 +27,7 @@ public final class RestoreTopicHandler extends AbstractHandler<RestoreTopicReque
 
     public RestoreTopicHandler(
             ControllerCall<RestoreTopicRequest, RestoreTopicResponse> controller, BrokerConfig config) {
-        super(ApiKey.RESTORE_TOPIC, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.RESTORE_TOPIC, Access.cluster(AclOperation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.controller = controller;
         this.config = config;
     }

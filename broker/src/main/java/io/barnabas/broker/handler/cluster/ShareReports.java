@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.share.partition.ShareSnapshot;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.NodeReportResponse.SharePartitionReport;
 
 /** The part of a NodeReport about the share partitions that this broker has loaded. Any thread. */
@@ -32,8 +32,8 @@ public final class ShareReports {
             String topic = cluster.topicName(key.topicId());
             if (topic != null
                     && (groupId == null || groupId.equals(key.groupId()))
-                    && context.allowsQuietly(Operation.DESCRIBE, ResourceType.GROUP, key.groupId())
-                    && context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic)) {
+                    && context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, key.groupId())
+                    && context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
                 reports.add(report(snapshot, topic));
             }
         }

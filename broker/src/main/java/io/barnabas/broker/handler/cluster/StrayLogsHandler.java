@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
@@ -15,6 +14,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.StrayLogsRequest;
 import io.barnabas.protocol.message.StrayLogsResponse;
@@ -31,7 +31,7 @@ public final class StrayLogsHandler extends AbstractHandler<StrayLogsRequest> {
     private final Executor diskThreads;
 
     public StrayLogsHandler(LogStore logs, Executor diskThreads) {
-        super(ApiKey.STRAY_LOGS, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.STRAY_LOGS, Access.cluster(AclOperation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.logs = logs;
         this.diskThreads = diskThreads;
     }

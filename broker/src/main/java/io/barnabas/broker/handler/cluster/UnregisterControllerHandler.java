@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.cluster;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.UnregisterControllerRequest;
 import io.barnabas.protocol.message.UnregisterControllerResponse;
@@ -22,7 +22,7 @@ public final class UnregisterControllerHandler
             ControllerCall<UnregisterControllerRequest, UnregisterControllerResponse> controller) {
         super(
                 ApiKey.UNREGISTER_CONTROLLER,
-                Access.cluster(Operation.ALTER),
+                Access.cluster(AclOperation.ALTER),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME,
                 controller);

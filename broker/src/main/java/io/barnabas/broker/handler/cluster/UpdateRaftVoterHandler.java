@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.cluster;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.UpdateRaftVoterRequest;
 import io.barnabas.protocol.message.UpdateRaftVoterResponse;
@@ -21,7 +21,7 @@ public final class UpdateRaftVoterHandler
     public UpdateRaftVoterHandler(ControllerCall<UpdateRaftVoterRequest, UpdateRaftVoterResponse> controller) {
         super(
                 ApiKey.UPDATE_RAFT_VOTER,
-                Access.cluster(Operation.CLUSTER_ACTION),
+                Access.cluster(AclOperation.CLUSTER_ACTION),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME,
                 controller);

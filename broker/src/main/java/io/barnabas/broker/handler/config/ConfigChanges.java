@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.ConfigType;
 import io.barnabas.broker.config.DynamicConfigs;
@@ -19,6 +18,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.ListValues;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,8 +106,8 @@ final class ConfigChanges {
         }
         // Before any value is looked at, because an error could tell something about this node's own configuration.
         var operation = type == ResourceType.BROKER_LOGGER && !checksBrokers
-                ? Operation.CLUSTER_ACTION
-                : Operation.ALTER_CONFIGS;
+                ? AclOperation.CLUSTER_ACTION
+                : AclOperation.ALTER_CONFIGS;
         var access = ConfigAccess.check(context, operation, type, change.resourceName());
         if (access != ErrorCode.NONE) {
             return new Outcome(access.code(), access.message());

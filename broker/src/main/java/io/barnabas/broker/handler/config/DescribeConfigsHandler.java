@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.ConfigDescription;
 import io.barnabas.broker.config.ConfigSource;
 import io.barnabas.broker.config.DescribedConfig;
@@ -21,10 +20,11 @@ import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.metadata.controller.TopicNames;
+import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeConfigsRequest;
 import io.barnabas.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
@@ -67,7 +67,7 @@ final class DescribeConfigsHandler extends AbstractHandler<DescribeConfigsReques
         var current = new Current(cluster.image(), config, request.includeSynonyms());
         for (var resource : request.resources()) {
             var type = ResourceType.of(resource.resourceType());
-            var access = ConfigAccess.check(context, Operation.DESCRIBE_CONFIGS, type, resource.resourceName());
+            var access = ConfigAccess.check(context, AclOperation.DESCRIBE_CONFIGS, type, resource.resourceName());
             if (access != ErrorCode.NONE) {
                 refused.add(failed(resource, access));
                 continue;

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -17,6 +16,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ListConfigResourcesRequest;
 import io.barnabas.protocol.message.ListConfigResourcesResponse;
@@ -41,7 +41,7 @@ final class ListConfigResourcesHandler extends AbstractHandler<ListConfigResourc
     ListConfigResourcesHandler(Cluster cluster) {
         super(
                 ApiKey.LIST_CONFIG_RESOURCES,
-                Access.cluster(Operation.DESCRIBE_CONFIGS),
+                Access.cluster(AclOperation.DESCRIBE_CONFIGS),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;

@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.controller;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterPartitionRequest;
 import io.barnabas.protocol.message.AlterPartitionResponse;
 import io.barnabas.protocol.message.ApiKey;
@@ -17,7 +17,7 @@ public final class AlterPartitionHandler extends ControllerCallHandler<AlterPart
     public AlterPartitionHandler(ControllerCall<AlterPartitionRequest, AlterPartitionResponse> controller) {
         super(
                 ApiKey.ALTER_PARTITION,
-                Access.cluster(Operation.CLUSTER_ACTION),
+                Access.cluster(AclOperation.CLUSTER_ACTION),
                 Cost.PER_ENTRY,
                 Ordering.ONE_AT_A_TIME,
                 controller);

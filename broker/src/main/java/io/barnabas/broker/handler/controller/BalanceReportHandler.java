@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.quorum.VoterRoll;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.NodeReportRequest;
 import io.barnabas.protocol.message.NodeReportResponse;
@@ -25,7 +25,7 @@ public final class BalanceReportHandler extends AbstractHandler<NodeReportReques
     private final Supplier<VoterRoll> voters;
 
     public BalanceReportHandler(Supplier<NodeReportResponse> balance, Supplier<VoterRoll> voters) {
-        super(ApiKey.NODE_REPORT, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.NODE_REPORT, Access.cluster(AclOperation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.ONE_AT_A_TIME);
         this.balance = balance;
         this.voters = voters;
     }

@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.controller;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.BrokerRegistrationRequest;
 import io.barnabas.protocol.message.BrokerRegistrationResponse;
@@ -18,7 +18,7 @@ public final class BrokerRegistrationHandler
     public BrokerRegistrationHandler(ControllerCall<BrokerRegistrationRequest, BrokerRegistrationResponse> controller) {
         super(
                 ApiKey.BROKER_REGISTRATION,
-                Access.cluster(Operation.CLUSTER_ACTION),
+                Access.cluster(AclOperation.CLUSTER_ACTION),
                 Cost.PER_ENTRY,
                 Ordering.ONE_AT_A_TIME,
                 controller);

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.controlplane.channel.ForwardedClient;
 import io.barnabas.broker.job.CompletableFutures;
@@ -17,9 +16,10 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.controller.ControllerException;
-import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ForwardToControllerRequest;
 import io.barnabas.protocol.message.ForwardToControllerResponse;
@@ -33,16 +33,16 @@ import io.barnabas.protocol.wire.WireWriter;
  */
 public final class ForwardToControllerHandler extends AbstractHandler<ForwardToControllerRequest> {
     private final ControllerChannel controller;
-    private final Supplier<History> history;
+    private final Supplier<MetadataHistory> history;
 
     /**
      * @param controller the controller of this node, active or not
      * @param history of the committed metadata of this node
      */
-    public ForwardToControllerHandler(ControllerChannel controller, Supplier<History> history) {
+    public ForwardToControllerHandler(ControllerChannel controller, Supplier<MetadataHistory> history) {
         super(
                 ApiKey.FORWARD_TO_CONTROLLER,
-                Access.cluster(Operation.CLUSTER_ACTION),
+                Access.cluster(AclOperation.CLUSTER_ACTION),
                 Cost.PER_ENTRY,
                 Ordering.OVERLAPPING);
         this.controller = controller;
@@ -53,7 +53,7 @@ public final class ForwardToControllerHandler extends AbstractHandler<ForwardToC
     public CompletionStage<ForwardToControllerResponse> handle(
             RequestContext context, ForwardToControllerRequest envelope) {
         // An active controller has everything that any node of its own history has.
-        var ofBroker = new History.Position(envelope.historyEra(), envelope.historyIndex());
+        var ofBroker = new MetadataHistory.Position(envelope.historyEra(), envelope.historyIndex());
         if (ofBroker.index() > 0 && !history.get().contains(ofBroker)) {
             return CompletableFuture.completedFuture(
                     refusal(

@@ -2,7 +2,6 @@ package io.barnabas.broker.handler.controller;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
@@ -10,6 +9,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.MetadataFeedRequest;
 import io.barnabas.protocol.message.MetadataFeedResponse;
@@ -22,7 +22,7 @@ public final class MetadataFeedHandler extends AbstractHandler<MetadataFeedReque
     private final ControllerCall<MetadataFeedRequest, MetadataFeedResponse> feed;
 
     public MetadataFeedHandler(ControllerCall<MetadataFeedRequest, MetadataFeedResponse> feed) {
-        super(ApiKey.METADATA_FEED, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.METADATA_FEED, Access.cluster(AclOperation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.ONE_AT_A_TIME);
         this.feed = feed;
     }
 

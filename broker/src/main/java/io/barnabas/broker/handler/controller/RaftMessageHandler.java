@@ -2,7 +2,6 @@ package io.barnabas.broker.handler.controller;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
@@ -10,6 +9,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.RaftMessageRequest;
 import io.barnabas.protocol.message.RaftMessageResponse;
@@ -23,7 +23,7 @@ public final class RaftMessageHandler extends AbstractHandler<RaftMessageRequest
 
     /** @param quorum this node's member of the metadata quorum */
     public RaftMessageHandler(ControllerCall<RaftMessageRequest, RaftMessageResponse> quorum) {
-        super(ApiKey.RAFT_MESSAGE, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.OVERLAPPING);
+        super(ApiKey.RAFT_MESSAGE, Access.cluster(AclOperation.CLUSTER_ACTION), Cost.PER_BYTE, Ordering.OVERLAPPING);
         this.quorum = quorum;
     }
 

@@ -5,12 +5,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.MutationCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.metadata.controller.Controller;
-import io.barnabas.metadata.controller.RequesterScope;
+import io.barnabas.metadata.controller.limits.RequesterScope;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterConfigsRequest;
 import io.barnabas.protocol.message.AlterConfigsResponse;
 import io.barnabas.protocol.message.CreatePartitionsRequest;
@@ -41,7 +41,7 @@ public final class ScopedCalls {
     public CompletionStage<CreateTopicsResponse> createTopics(RequestContext context, CreateTopicsRequest request) {
         var scope = scope(
                 context,
-                context.allowsOnClusterQuietly(Operation.CREATE) ? null : topics(context, Operation.CREATE),
+                context.allowsOnClusterQuietly(AclOperation.CREATE) ? null : topics(context, AclOperation.CREATE),
                 null);
         return new MutationCall<CreateTopicsRequest, CreateTopicsResponse>(
                         (asked, quota) -> controller.createTopics(asked, quota, scope))
@@ -50,7 +50,7 @@ public final class ScopedCalls {
 
     public CompletionStage<CreatePartitionsResponse> createPartitions(
             RequestContext context, CreatePartitionsRequest request) {
-        var scope = scope(context, topics(context, Operation.ALTER), null);
+        var scope = scope(context, topics(context, AclOperation.ALTER), null);
         return new MutationCall<CreatePartitionsRequest, CreatePartitionsResponse>(
                         (asked, quota) -> controller.createPartitions(asked, quota, scope))
                 .ask(context, request);
@@ -66,8 +66,8 @@ public final class ScopedCalls {
     }
 
     private RequesterScope ofConfigs(RequestContext context) {
-        Predicate<String> groups = name -> context.allowsQuietly(Operation.ALTER_CONFIGS, ResourceType.GROUP, name);
-        return scope(context, topics(context, Operation.ALTER_CONFIGS), groups.test(ANY_NAME) ? null : groups);
+        Predicate<String> groups = name -> context.allowsQuietly(AclOperation.ALTER_CONFIGS, ResourceType.GROUP, name);
+        return scope(context, topics(context, AclOperation.ALTER_CONFIGS), groups.test(ANY_NAME) ? null : groups);
     }
 
     private RequesterScope scope(RequestContext context, Predicate<String> topics, Predicate<String> groups) {
@@ -83,7 +83,7 @@ public final class ScopedCalls {
     }
 
     /** Null if the client may do this with every topic. */
-    private static Predicate<String> topics(RequestContext context, Operation operation) {
+    private static Predicate<String> topics(RequestContext context, AclOperation operation) {
         if (context.allowsQuietly(operation, ResourceType.TOPIC, ANY_NAME)) {
             return null;
         }

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Moves;
 import io.barnabas.broker.request.AbstractHandler;
@@ -15,6 +14,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterReplicaLogDirsRequest;
 import io.barnabas.protocol.message.AlterReplicaLogDirsResponse;
 import io.barnabas.protocol.message.AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult;
@@ -32,7 +32,7 @@ public final class AlterReplicaLogDirsHandler extends AbstractHandler<AlterRepli
     private final Cluster cluster;
 
     public AlterReplicaLogDirsHandler(Moves moves, Cluster cluster) {
-        super(ApiKey.ALTER_REPLICA_LOG_DIRS, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.ALTER_REPLICA_LOG_DIRS, Access.cluster(AclOperation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.moves = moves;
         this.cluster = cluster;
     }

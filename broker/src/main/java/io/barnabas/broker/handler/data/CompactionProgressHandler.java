@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.data;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CompactionProgressRequest;
 import io.barnabas.protocol.message.CompactionProgressRequest.PartitionLimit;
@@ -30,7 +30,7 @@ public final class CompactionProgressHandler extends AbstractHandler<CompactionP
     public CompactionProgressHandler(Partitions partitions) {
         super(
                 ApiKey.COMPACTION_PROGRESS,
-                Access.cluster(Operation.CLUSTER_ACTION),
+                Access.cluster(AclOperation.CLUSTER_ACTION),
                 Cost.PER_ENTRY,
                 Ordering.ONE_AT_A_TIME);
         this.partitions = partitions;

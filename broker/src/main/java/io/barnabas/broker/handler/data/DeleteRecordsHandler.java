@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
@@ -19,6 +18,7 @@ import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DeleteRecordsRequest;
 import io.barnabas.protocol.message.DeleteRecordsResponse;
@@ -65,7 +65,7 @@ public final class DeleteRecordsHandler extends AbstractHandler<DeleteRecordsReq
 
     private CompletableFuture<DeleteRecordsPartitionResult> delete(
             RequestContext context, TopicPartition name, long offset, int timeoutMs) {
-        if (!context.allows(Operation.DELETE, ResourceType.TOPIC, name.topic())) {
+        if (!context.allows(AclOperation.DELETE, ResourceType.TOPIC, name.topic())) {
             return failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         }
         if (!cluster.contains(name)) {

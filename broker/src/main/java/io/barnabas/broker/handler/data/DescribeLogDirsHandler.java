@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -20,6 +19,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeLogDirsRequest;
 import io.barnabas.protocol.message.DescribeLogDirsResponse;
@@ -49,7 +49,7 @@ public final class DescribeLogDirsHandler extends AbstractHandler<DescribeLogDir
 
     /** @param readers runs the queries of the file systems, because they may take long */
     public DescribeLogDirsHandler(LogStore logs, Cluster cluster, Executor readers) {
-        super(ApiKey.DESCRIBE_LOG_DIRS, Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.DESCRIBE_LOG_DIRS, Access.cluster(AclOperation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.logs = logs;
         this.cluster = cluster;
         this.readers = readers;

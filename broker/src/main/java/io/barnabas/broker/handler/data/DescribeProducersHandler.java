@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.request.AbstractHandler;
@@ -14,9 +13,10 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.metadata.controller.TopicNames;
+import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeProducersRequest;
 import io.barnabas.protocol.message.DescribeProducersResponse;
@@ -49,7 +49,7 @@ public final class DescribeProducersHandler extends AbstractHandler<DescribeProd
             var described = new TopicResponse().name(topic.name());
             response.topics().add(described);
             boolean refused = TopicNames.refusal(topic.name()) == null
-                    && !context.allows(Operation.READ, ResourceType.TOPIC, topic.name());
+                    && !context.allows(AclOperation.READ, ResourceType.TOPIC, topic.name());
             for (int number : topic.partitionIndexes()) {
                 var partition = new TopicPartition(topic.name(), number);
                 var known = results.get(partition);

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partitions;
@@ -21,6 +20,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
@@ -92,7 +92,7 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
     public CompletionStage<FetchResponse> handle(RequestContext context, FetchRequest request) {
         short version = context.apiVersion();
         var fetcher = Fetcher.of(request, version, context.principal().text());
-        if (fetcher.isFollower() && !context.allowsOnCluster(Operation.CLUSTER_ACTION)) {
+        if (fetcher.isFollower() && !context.allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
             var refusal = new FetchResponse().responses(failed(request, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
             return CompletableFuture.completedFuture(refusal);
         }

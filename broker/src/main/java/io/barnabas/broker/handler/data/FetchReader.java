@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partition;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.record.CorruptRecordsException;
@@ -95,7 +95,7 @@ final class FetchReader {
         if (target.topic() == null) {
             return failed(target, null, ErrorCode.UNKNOWN_TOPIC_ID);
         }
-        if (!limits.fetcher().isFollower() && !context.allows(Operation.READ, ResourceType.TOPIC, target.topic())) {
+        if (!limits.fetcher().isFollower() && !context.allows(AclOperation.READ, ResourceType.TOPIC, target.topic())) {
             return failed(target, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         }
         var name = new TopicPartition(target.topic(), target.partition());

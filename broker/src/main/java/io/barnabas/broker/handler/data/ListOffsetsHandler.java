@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
@@ -20,6 +19,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ListOffsetsRequest;
 import io.barnabas.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
@@ -94,7 +94,7 @@ public final class ListOffsetsHandler extends AbstractHandler<ListOffsetsRequest
         var response = new ListOffsetsResponse();
         var hidden = new ArrayList<ListOffsetsTopicResponse>();
         for (var topic : request.topics()) {
-            if (!context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+            if (!context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
                 hidden.add(failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
                 continue;
             }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.OffsetForLeaderEpochRequest;
 import io.barnabas.protocol.message.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
@@ -44,9 +44,9 @@ public final class OffsetForLeaderEpochHandler extends AbstractHandler<OffsetFor
             RequestContext context, OffsetForLeaderEpochRequest request) {
         var response = new OffsetForLeaderEpochResponse();
         var hidden = new ArrayList<OffsetForLeaderTopicResult>();
-        boolean isBroker = context.allowsOnClusterQuietly(Operation.CLUSTER_ACTION);
+        boolean isBroker = context.allowsOnClusterQuietly(AclOperation.CLUSTER_ACTION);
         for (var topic : request.topics()) {
-            if (!isBroker && !context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.topic())) {
+            if (!isBroker && !context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic())) {
                 hidden.add(failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
                 continue;
             }

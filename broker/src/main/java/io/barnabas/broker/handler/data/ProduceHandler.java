@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
@@ -22,6 +21,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceRequest.PartitionProduceData;
@@ -105,7 +105,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest> {
         for (TopicProduceData topic : RepeatedPartitions.drop(request.topicData())) {
             String name = nameOf(topic, context.apiVersion());
             var topicResponse = call.addTopic(topic, name);
-            boolean allowed = name == null || context.allows(Operation.WRITE, ResourceType.TOPIC, name);
+            boolean allowed = name == null || context.allows(AclOperation.WRITE, ResourceType.TOPIC, name);
             for (PartitionProduceData partition : topic.partitionData()) {
                 var response = new PartitionProduceResponse().index(partition.index());
                 topicResponse.partitionResponses().add(response);
@@ -148,7 +148,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest> {
     public boolean wouldStall(RequestContext context, ProduceRequest request) {
         for (TopicProduceData topic : request.topicData()) {
             String name = nameOf(topic, context.apiVersion());
-            if (name == null || !context.allowsQuietly(Operation.WRITE, ResourceType.TOPIC, name)) {
+            if (name == null || !context.allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, name)) {
                 continue;
             }
             for (PartitionProduceData data : topic.partitionData()) {
@@ -170,7 +170,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest> {
 
     private static boolean mayUse(RequestContext context, String transactionalId) {
         return transactionalId != null
-                && context.allows(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId);
+                && context.allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId);
     }
 
     private static ErrorCode refusal(ProduceRequest request) {

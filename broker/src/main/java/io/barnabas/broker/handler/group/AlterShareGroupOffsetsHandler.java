@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -17,6 +16,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsRequest;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
 import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse;
@@ -30,7 +30,7 @@ import io.barnabas.protocol.message.ApiKey;
  */
 final class AlterShareGroupOffsetsHandler extends AbstractHandler<AlterShareGroupOffsetsRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.READ, ResourceType.GROUP, (AlterShareGroupOffsetsRequest request) -> request.groupId())
+                    AclOperation.READ, ResourceType.GROUP, (AlterShareGroupOffsetsRequest request) -> request.groupId())
             .and(Access.PER_RESOURCE);
 
     private final GroupCoordinator coordinator;
@@ -58,7 +58,7 @@ final class AlterShareGroupOffsetsHandler extends AbstractHandler<AlterShareGrou
         var allowed = new AlterShareGroupOffsetsRequest().groupId(request.groupId());
         var refused = new ArrayList<AlterShareGroupOffsetsResponseTopic>();
         for (var topic : request.topics()) {
-            if (!context.allows(Operation.READ, ResourceType.TOPIC, topic.topicName())) {
+            if (!context.allows(AclOperation.READ, ResourceType.TOPIC, topic.topicName())) {
                 refused.add(failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
             } else if (cluster.image().topics().byName(topic.topicName()) == null) {
                 refused.add(failed(topic, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
 import io.barnabas.protocol.message.OffsetCommitResponse;
 import io.barnabas.protocol.message.OffsetCommitResponse.OffsetCommitResponsePartition;
@@ -51,7 +51,7 @@ final class CommittedTopics {
             }
             topic.name(name);
         }
-        if (!context.allows(Operation.READ, ResourceType.TOPIC, topic.name())) {
+        if (!context.allows(AclOperation.READ, ResourceType.TOPIC, topic.name())) {
             refuse(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             return;
         }

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.job.CompletableFutures;
@@ -18,6 +17,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ConsumerGroupDescribeRequest;
 import io.barnabas.protocol.message.ConsumerGroupDescribeResponse;
@@ -48,7 +48,7 @@ final class ConsumerGroupDescribeHandler extends AbstractHandler<ConsumerGroupDe
         var results = new ArrayList<DescribedGroup>();
         var budget = new AnswerBudget();
         for (String group : request.groupIds()) {
-            if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, group)) {
+            if (!context.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group)) {
                 results.add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
                 continue;
             }
@@ -85,7 +85,7 @@ final class ConsumerGroupDescribeHandler extends AbstractHandler<ConsumerGroupDe
                 .flatMap(assignment -> assignment.topicPartitions().stream())
                 .map(TopicPartitions::topicName)
                 .distinct()
-                .allMatch(topic -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+                .allMatch(topic -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
     }
 
     private static DescribedGroup hidden(DescribedGroup group) {

@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -15,6 +14,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
@@ -26,7 +26,7 @@ import io.barnabas.protocol.message.ConsumerGroupHeartbeatResponse;
  */
 final class ConsumerGroupHeartbeatHandler extends AbstractHandler<ConsumerGroupHeartbeatRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.READ, ResourceType.GROUP, (ConsumerGroupHeartbeatRequest request) -> request.groupId())
+                    AclOperation.READ, ResourceType.GROUP, (ConsumerGroupHeartbeatRequest request) -> request.groupId())
             .and(Access.PER_RESOURCE);
 
     private final GroupCoordinator coordinator;
@@ -46,7 +46,7 @@ final class ConsumerGroupHeartbeatHandler extends AbstractHandler<ConsumerGroupH
         }
         if (request.subscribedTopicNames() != null) {
             for (String topic : request.subscribedTopicNames()) {
-                if (!context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic)) {
+                if (!context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic)) {
                     return CompletableFuture.completedFuture(
                             failure(context, request, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
                 }

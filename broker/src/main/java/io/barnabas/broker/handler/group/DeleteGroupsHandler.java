@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.AbstractHandler;
@@ -18,6 +17,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DeleteGroupsRequest;
 import io.barnabas.protocol.message.DeleteGroupsResponse;
@@ -38,7 +38,7 @@ final class DeleteGroupsHandler extends AbstractHandler<DeleteGroupsRequest> {
         var allowed = new ArrayList<String>();
         var refused = new ArrayList<String>();
         for (String group : new LinkedHashSet<>(request.groupsNames())) {
-            (context.allows(Operation.DELETE, ResourceType.GROUP, group) ? allowed : refused).add(group);
+            (context.allows(AclOperation.DELETE, ResourceType.GROUP, group) ? allowed : refused).add(group);
         }
         byPartition(allowed)
                 .forEach((partition, groups) -> answers.add(coordinator.ask(

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DeleteShareGroupOffsetsRequest;
 import io.barnabas.protocol.message.DeleteShareGroupOffsetsResponse;
@@ -24,7 +24,9 @@ import io.barnabas.protocol.message.DeleteShareGroupOffsetsResponse.DeleteShareG
 /** API 92 · DeleteShareGroupOffsets · v0. Deletes the state that a share group without members has for topics. */
 final class DeleteShareGroupOffsetsHandler extends AbstractHandler<DeleteShareGroupOffsetsRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.DELETE, ResourceType.GROUP, (DeleteShareGroupOffsetsRequest request) -> request.groupId())
+                    AclOperation.DELETE,
+                    ResourceType.GROUP,
+                    (DeleteShareGroupOffsetsRequest request) -> request.groupId())
             .and(Access.PER_RESOURCE);
 
     private final GroupCoordinator coordinator;
@@ -50,7 +52,7 @@ final class DeleteShareGroupOffsetsHandler extends AbstractHandler<DeleteShareGr
         var allowed = new DeleteShareGroupOffsetsRequest().groupId(request.groupId());
         var refused = new ArrayList<DeleteShareGroupOffsetsResponseTopic>();
         for (var topic : request.topics()) {
-            if (context.allows(Operation.READ, ResourceType.TOPIC, topic.topicName())) {
+            if (context.allows(AclOperation.READ, ResourceType.TOPIC, topic.topicName())) {
                 allowed.topics().add(topic);
             } else {
                 refused.add(new DeleteShareGroupOffsetsResponseTopic()

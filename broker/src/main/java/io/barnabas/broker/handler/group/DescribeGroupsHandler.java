@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.job.CompletableFutures;
@@ -17,6 +16,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeGroupsRequest;
 import io.barnabas.protocol.message.DescribeGroupsResponse;
@@ -45,7 +45,7 @@ final class DescribeGroupsHandler extends AbstractHandler<DescribeGroupsRequest>
         var results = new ArrayList<DescribedGroup>();
         var budget = new AnswerBudget();
         for (String name : request.groups()) {
-            if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, name)) {
+            if (!context.allows(AclOperation.DESCRIBE, ResourceType.GROUP, name)) {
                 results.add(failed(name, ErrorCode.GROUP_AUTHORIZATION_FAILED));
                 continue;
             }

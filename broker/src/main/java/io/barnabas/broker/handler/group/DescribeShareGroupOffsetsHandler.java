@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.AnswerBudget;
@@ -21,10 +20,11 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.share.groups.ShareOffsets;
+import io.barnabas.broker.share.groups.ShareOffsetLookup;
 import io.barnabas.broker.share.state.ShareStates;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeShareGroupOffsetsRequest;
 import io.barnabas.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
@@ -41,10 +41,13 @@ final class DescribeShareGroupOffsetsHandler extends AbstractHandler<DescribeSha
     private final GroupCoordinator coordinator;
     private final Supplier<Optional<String>> whyOff;
     private final Cluster cluster;
-    private final ShareOffsets offsets;
+    private final ShareOffsetLookup offsets;
 
     DescribeShareGroupOffsetsHandler(
-            GroupCoordinator coordinator, Supplier<Optional<String>> whyOff, Cluster cluster, ShareOffsets offsets) {
+            GroupCoordinator coordinator,
+            Supplier<Optional<String>> whyOff,
+            Cluster cluster,
+            ShareOffsetLookup offsets) {
         super(ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS, Access.PER_RESOURCE, Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.coordinator = coordinator;
         this.whyOff = whyOff;
@@ -65,7 +68,7 @@ final class DescribeShareGroupOffsetsHandler extends AbstractHandler<DescribeSha
             if (off.isPresent()) {
                 answers.add(CompletableFuture.completedFuture(
                         failed(id, ErrorCode.UNSUPPORTED_VERSION).errorMessage(off.get())));
-            } else if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, id)) {
+            } else if (!context.allows(AclOperation.DESCRIBE, ResourceType.GROUP, id)) {
                 answers.add(CompletableFuture.completedFuture(failed(id, ErrorCode.GROUP_AUTHORIZATION_FAILED)));
             } else if (group.topics() == null) {
                 answers.add(whole.computeIfAbsent(id, missing -> all(context, id, budget)));
@@ -95,7 +98,7 @@ final class DescribeShareGroupOffsetsHandler extends AbstractHandler<DescribeSha
             var answer = new DescribeShareGroupOffsetsResponseGroup().groupId(id);
             found.partitions().forEach((topicId, partitions) -> {
                 var topic = cluster.image().topics().byId(topicId);
-                if (topic != null && context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+                if (topic != null && context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
                     answer.topics().add(blank(topic.name(), partitions).topicId(topicId));
                 }
             });
@@ -111,7 +114,7 @@ final class DescribeShareGroupOffsetsHandler extends AbstractHandler<DescribeSha
         for (var asked : group.topics()) {
             var answer = blank(asked.topicName(), asked.partitions());
             var topic = cluster.image().topics().byName(asked.topicName());
-            if (!context.allows(Operation.DESCRIBE, ResourceType.TOPIC, asked.topicName())) {
+            if (!context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, asked.topicName())) {
                 answer.partitions().forEach(partition -> partition
                         .errorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code())
                         .errorMessage(ErrorCode.TOPIC_AUTHORIZATION_FAILED.message()));

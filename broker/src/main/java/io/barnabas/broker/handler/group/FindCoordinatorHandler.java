@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.FindCoordinatorRequest;
 import io.barnabas.protocol.message.FindCoordinatorResponse;
@@ -51,7 +51,7 @@ final class FindCoordinatorHandler extends AbstractHandler<FindCoordinatorReques
     public CompletionStage<FindCoordinatorResponse> handle(RequestContext context, FindCoordinatorRequest request) {
         if (request.keyType() == SHARE
                 && context.apiVersion() >= FIRST_SHARE_VERSION
-                && !context.allowsOnCluster(Operation.CLUSTER_ACTION)) {
+                && !context.allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
         }
         return CompletableFuture.completedFuture(
@@ -88,10 +88,10 @@ final class FindCoordinatorHandler extends AbstractHandler<FindCoordinatorReques
     }
 
     private Coordinator find(RequestContext context, byte keyType, String key) {
-        if (keyType == GROUP && !context.allows(Operation.DESCRIBE, ResourceType.GROUP, key)) {
+        if (keyType == GROUP && !context.allows(AclOperation.DESCRIBE, ResourceType.GROUP, key)) {
             return none(ErrorCode.GROUP_AUTHORIZATION_FAILED);
         }
-        if (keyType == TRANSACTION && !context.allows(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)) {
+        if (keyType == TRANSACTION && !context.allows(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, key)) {
             return none(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
         }
         if (keyType == SHARE && context.apiVersion() < FIRST_SHARE_VERSION) {

@@ -2,7 +2,6 @@ package io.barnabas.broker.handler.group;
 
 import java.util.List;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.coordinator.group.state.Caller;
@@ -12,6 +11,7 @@ import io.barnabas.broker.groups.TransactionalCommits;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
+import io.barnabas.protocol.acl.AclOperation;
 
 /** All handlers of this package. */
 public final class GroupHandlers {
@@ -48,7 +48,7 @@ public final class GroupHandlers {
                 context.apiVersion(),
                 context.clientId() == null ? "" : context.clientId(),
                 context.clientAddress().toString(),
-                topic -> context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic),
+                topic -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
                 context.principal().text());
     }
 }

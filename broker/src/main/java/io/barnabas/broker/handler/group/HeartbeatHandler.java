@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.HeartbeatRequest;
 import io.barnabas.protocol.message.HeartbeatResponse;
@@ -19,7 +19,7 @@ import io.barnabas.protocol.message.HeartbeatResponse;
 /** API 12 · Heartbeat · v0–4. v3: static members. */
 final class HeartbeatHandler extends AbstractHandler<HeartbeatRequest> {
     private static final Access ACCESS =
-            Access.to(Operation.READ, ResourceType.GROUP, (HeartbeatRequest request) -> request.groupId());
+            Access.to(AclOperation.READ, ResourceType.GROUP, (HeartbeatRequest request) -> request.groupId());
 
     private final GroupCoordinator coordinator;
 

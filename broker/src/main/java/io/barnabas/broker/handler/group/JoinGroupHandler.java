@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
@@ -13,6 +12,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.JoinGroupRequest;
 import io.barnabas.protocol.message.JoinGroupResponse;
@@ -26,7 +26,7 @@ import io.barnabas.protocol.message.JoinGroupResponse;
  */
 final class JoinGroupHandler extends AbstractHandler<JoinGroupRequest> {
     private static final Access ACCESS =
-            Access.to(Operation.READ, ResourceType.GROUP, (JoinGroupRequest request) -> request.groupId());
+            Access.to(AclOperation.READ, ResourceType.GROUP, (JoinGroupRequest request) -> request.groupId());
 
     private static final short FIRST_NULLABLE_PROTOCOL_VERSION = 7;
 

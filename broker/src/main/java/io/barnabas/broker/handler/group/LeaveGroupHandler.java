@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.LeaveGroupRequest;
 import io.barnabas.protocol.message.LeaveGroupRequest.MemberIdentity;
@@ -20,7 +20,7 @@ import io.barnabas.protocol.message.LeaveGroupResponse;
 /** API 13 · LeaveGroup · v0–5. v3: many members at once, also static members (KIP-345); v5: reason (KIP-800). */
 final class LeaveGroupHandler extends AbstractHandler<LeaveGroupRequest> {
     private static final Access ACCESS =
-            Access.to(Operation.READ, ResourceType.GROUP, (LeaveGroupRequest request) -> request.groupId());
+            Access.to(AclOperation.READ, ResourceType.GROUP, (LeaveGroupRequest request) -> request.groupId());
 
     private static final short FIRST_BATCH_VERSION = 3;
 

@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.group;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.AbstractHandler;
@@ -13,6 +12,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
@@ -37,10 +37,10 @@ final class ListGroupsHandler extends AbstractHandler<ListGroupsRequest> {
                 error -> new Part(List.of(), error == ErrorCode.NOT_COORDINATOR ? ErrorCode.NONE : error));
         return CompletableFutures.inOrder(answers).thenApply(parts -> {
             var response = joined(parts);
-            if (!context.allowsOnClusterQuietly(Operation.DESCRIBE)) {
+            if (!context.allowsOnClusterQuietly(AclOperation.DESCRIBE)) {
                 response.groups()
                         .removeIf(group ->
-                                !context.allowsQuietly(Operation.DESCRIBE, ResourceType.GROUP, group.groupId()));
+                                !context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId()));
             }
             return response;
         });

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Pending;
@@ -18,6 +17,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.OffsetCommitRequest;
 import io.barnabas.protocol.message.OffsetCommitResponse;
@@ -30,7 +30,7 @@ import io.barnabas.protocol.message.OffsetCommitResponse;
  */
 final class OffsetCommitHandler extends AbstractHandler<OffsetCommitRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.READ, ResourceType.GROUP, (OffsetCommitRequest request) -> request.groupId())
+                    AclOperation.READ, ResourceType.GROUP, (OffsetCommitRequest request) -> request.groupId())
             .and(Access.PER_RESOURCE);
 
     private static final short FIRST_TOPIC_ID_VERSION = 10;

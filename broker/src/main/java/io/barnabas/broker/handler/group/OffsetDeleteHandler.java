@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.OffsetDeleteRequest;
 import io.barnabas.protocol.message.OffsetDeleteRequest.OffsetDeleteRequestTopic;
@@ -29,7 +29,7 @@ import io.barnabas.protocol.message.OffsetDeleteResponse.OffsetDeleteResponseTop
  */
 final class OffsetDeleteHandler extends AbstractHandler<OffsetDeleteRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.DELETE, ResourceType.GROUP, (OffsetDeleteRequest request) -> request.groupId())
+                    AclOperation.DELETE, ResourceType.GROUP, (OffsetDeleteRequest request) -> request.groupId())
             .and(Access.PER_RESOURCE);
 
     private final GroupCoordinator coordinator;
@@ -50,7 +50,7 @@ final class OffsetDeleteHandler extends AbstractHandler<OffsetDeleteRequest> {
         var valid = new OffsetDeleteRequest().groupId(request.groupId());
         for (var topic : request.topics()) {
             var known = new OffsetDeleteRequestTopic().name(topic.name());
-            boolean allowed = context.allows(Operation.READ, ResourceType.TOPIC, topic.name());
+            boolean allowed = context.allows(AclOperation.READ, ResourceType.TOPIC, topic.name());
             for (var partition : topic.partitions()) {
                 if (allowed && cluster.contains(new TopicPartition(topic.name(), partition.partitionIndex()))) {
                     known.partitions().add(partition);

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.AnswerBudget;
@@ -22,6 +21,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.OffsetFetchRequest;
 import io.barnabas.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
@@ -118,7 +118,7 @@ final class OffsetFetchHandler extends AbstractHandler<OffsetFetchRequest> {
 
     private CompletableFuture<OffsetFetchResponseGroup> fetch(
             RequestContext context, OffsetFetchRequestGroup group, boolean requireStable, AnswerBudget budget) {
-        if (!context.allows(Operation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
+        if (!context.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group.groupId())) {
             return CompletableFuture.completedFuture(failed(context, group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
         }
         boolean byId = context.apiVersion() >= FIRST_TOPIC_ID_VERSION;
@@ -134,7 +134,8 @@ final class OffsetFetchHandler extends AbstractHandler<OffsetFetchRequest> {
                 found.topics().addAll(refused);
                 if (group.topics() == null) {
                     found.topics()
-                            .removeIf(topic -> !context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.name()));
+                            .removeIf(
+                                    topic -> !context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()));
                 }
                 if (byId && group.topics() == null) {
                     identify(found);
@@ -156,7 +157,7 @@ final class OffsetFetchHandler extends AbstractHandler<OffsetFetchRequest> {
             String name = byId ? cluster.topicName(topic.topicId()) : topic.name();
             if (name == null) {
                 refused.add(failed(topic, ErrorCode.UNKNOWN_TOPIC_ID, null));
-            } else if (context.allows(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+            } else if (context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
                 accepted.topics().add(topic.name(name));
             } else {
                 refused.add(failed(topic, ErrorCode.TOPIC_AUTHORIZATION_FAILED, null));

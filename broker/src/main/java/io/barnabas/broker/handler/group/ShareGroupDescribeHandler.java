@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
@@ -20,6 +19,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ShareGroupDescribeRequest;
 import io.barnabas.protocol.message.ShareGroupDescribeResponse;
@@ -51,7 +51,7 @@ final class ShareGroupDescribeHandler extends AbstractHandler<ShareGroupDescribe
         // A group that is named many times is described once.
         var described = new HashMap<String, CompletableFuture<DescribedGroup>>();
         for (String group : request.groupIds()) {
-            if (context.allows(Operation.DESCRIBE, ResourceType.GROUP, group)) {
+            if (context.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group)) {
                 answers.add(described.computeIfAbsent(group, id -> describe(id, budget)));
             } else {
                 results.add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
@@ -83,7 +83,7 @@ final class ShareGroupDescribeHandler extends AbstractHandler<ShareGroupDescribe
                 .flatMap(member -> member.assignment().topicPartitions().stream())
                 .map(ShareGroupDescribeResponse.TopicPartitions::topicName)
                 .distinct()
-                .allMatch(topic -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+                .allMatch(topic -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
     }
 
     private static DescribedGroup hidden(DescribedGroup group) {

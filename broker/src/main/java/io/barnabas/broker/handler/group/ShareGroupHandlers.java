@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.share.groups.ShareOffsets;
+import io.barnabas.broker.share.groups.ShareOffsetLookup;
 
 /** The handlers for the members and the administrators of share groups. */
 public final class ShareGroupHandlers {
@@ -15,7 +15,10 @@ public final class ShareGroupHandlers {
 
     /** Lists them. {@code whyOff} returns why share groups are not served, or nothing if they are. */
     public static List<Handler<?>> all(
-            GroupCoordinator coordinator, Supplier<Optional<String>> whyOff, Cluster cluster, ShareOffsets offsets) {
+            GroupCoordinator coordinator,
+            Supplier<Optional<String>> whyOff,
+            Cluster cluster,
+            ShareOffsetLookup offsets) {
         return List.of(
                 new ShareGroupHeartbeatHandler(coordinator, whyOff),
                 new ShareGroupDescribeHandler(coordinator, whyOff),

@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.share.ShareProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
@@ -15,6 +14,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ShareGroupHeartbeatRequest;
 import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
@@ -25,7 +25,7 @@ import io.barnabas.protocol.message.ShareGroupHeartbeatResponse;
  */
 final class ShareGroupHeartbeatHandler extends AbstractHandler<ShareGroupHeartbeatRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.READ, ResourceType.GROUP, (ShareGroupHeartbeatRequest request) -> request.groupId())
+                    AclOperation.READ, ResourceType.GROUP, (ShareGroupHeartbeatRequest request) -> request.groupId())
             .and(Access.PER_RESOURCE);
 
     private static final int MAX_MEMBER_ID_LENGTH = 36;
@@ -64,7 +64,8 @@ final class ShareGroupHeartbeatHandler extends AbstractHandler<ShareGroupHeartbe
         }
         var topics = request.subscribedTopicNames();
         if (topics != null
-                && !topics.stream().allMatch(topic -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic))) {
+                && !topics.stream()
+                        .allMatch(topic -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))) {
             return Optional.of(failure(context, request, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
         }
         return Optional.empty();

@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.SyncGroupRequest;
 import io.barnabas.protocol.message.SyncGroupResponse;
@@ -24,7 +24,7 @@ import io.barnabas.protocol.message.SyncGroupResponse;
  */
 final class SyncGroupHandler extends AbstractHandler<SyncGroupRequest> {
     private static final Access ACCESS =
-            Access.to(Operation.READ, ResourceType.GROUP, (SyncGroupRequest request) -> request.groupId());
+            Access.to(AclOperation.READ, ResourceType.GROUP, (SyncGroupRequest request) -> request.groupId());
 
     private static final short FIRST_PROTOCOL_VERSION = 5;
 

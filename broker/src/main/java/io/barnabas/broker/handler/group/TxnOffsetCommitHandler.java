@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.TransactionalCommits;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionSupport;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.OffsetCommitRequest;
 import io.barnabas.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
@@ -35,10 +35,11 @@ import io.barnabas.protocol.message.TxnOffsetCommitResponse.TxnOffsetCommitRespo
  */
 final class TxnOffsetCommitHandler extends AbstractHandler<TxnOffsetCommitRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.WRITE,
+                    AclOperation.WRITE,
                     ResourceType.TRANSACTIONAL_ID,
                     (TxnOffsetCommitRequest request) -> request.transactionalId())
-            .and(Access.to(Operation.READ, ResourceType.GROUP, (TxnOffsetCommitRequest request) -> request.groupId()))
+            .and(Access.to(
+                    AclOperation.READ, ResourceType.GROUP, (TxnOffsetCommitRequest request) -> request.groupId()))
             .and(Access.PER_RESOURCE);
 
     private static final short FIRST_VERSION_THAT_KNOWS_LOADING = 2;

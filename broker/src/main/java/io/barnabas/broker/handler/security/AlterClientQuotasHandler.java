@@ -1,10 +1,10 @@
 package io.barnabas.broker.handler.security;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterClientQuotasRequest;
 import io.barnabas.protocol.message.AlterClientQuotasResponse;
 import io.barnabas.protocol.message.AlterClientQuotasResponse.EntityData;
@@ -14,7 +14,7 @@ import io.barnabas.protocol.message.ApiKey;
 /** API 49 · AlterClientQuotas · v0–1. Sets and removes the quotas of users, client ids and addresses. */
 final class AlterClientQuotasHandler extends ChangeHandler<AlterClientQuotasRequest, AlterClientQuotasResponse> {
     AlterClientQuotasHandler(ControllerCall<AlterClientQuotasRequest, AlterClientQuotasResponse> controller) {
-        super(ApiKey.ALTER_CLIENT_QUOTAS, Access.cluster(Operation.ALTER_CONFIGS), controller);
+        super(ApiKey.ALTER_CLIENT_QUOTAS, Access.cluster(AclOperation.ALTER_CONFIGS), controller);
     }
 
     @Override

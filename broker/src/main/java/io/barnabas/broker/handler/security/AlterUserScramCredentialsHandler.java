@@ -2,11 +2,11 @@ package io.barnabas.broker.handler.security;
 
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
 import io.barnabas.protocol.message.AlterUserScramCredentialsResponse;
 import io.barnabas.protocol.message.AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult;
@@ -17,7 +17,7 @@ final class AlterUserScramCredentialsHandler
         extends ChangeHandler<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> {
     AlterUserScramCredentialsHandler(
             ControllerCall<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse> controller) {
-        super(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, Access.cluster(Operation.ALTER), controller);
+        super(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, Access.cluster(AclOperation.ALTER), controller);
     }
 
     @Override

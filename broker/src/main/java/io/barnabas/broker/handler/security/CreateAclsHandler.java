@@ -2,11 +2,11 @@ package io.barnabas.broker.handler.security;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreateAclsRequest;
 import io.barnabas.protocol.message.CreateAclsResponse;
@@ -17,7 +17,7 @@ final class CreateAclsHandler extends ChangeHandler<CreateAclsRequest, CreateAcl
     private final boolean enforcesAcls;
 
     CreateAclsHandler(ControllerCall<CreateAclsRequest, CreateAclsResponse> controller, boolean enforcesAcls) {
-        super(ApiKey.CREATE_ACLS, Access.cluster(Operation.ALTER), controller);
+        super(ApiKey.CREATE_ACLS, Access.cluster(AclOperation.ALTER), controller);
         this.enforcesAcls = enforcesAcls;
     }
 

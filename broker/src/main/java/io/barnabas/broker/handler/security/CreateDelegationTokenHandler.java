@@ -3,13 +3,13 @@ package io.barnabas.broker.handler.security;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.ControllerCall;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreateDelegationTokenRequest;
 import io.barnabas.protocol.message.CreateDelegationTokenResponse;
@@ -51,7 +51,7 @@ final class CreateDelegationTokenHandler
         }
         var owner = owner(context, request);
         if (!owner.equals(context.principal().text())
-                && !context.allows(Operation.CREATE_TOKENS, ResourceType.USER, owner)) {
+                && !context.allows(AclOperation.CREATE_TOKENS, ResourceType.USER, owner)) {
             return ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
         }
         // Kafka accepts an owner such as Group:admin. Its token logs in as User:admin, past the ACLs about that user.
@@ -77,7 +77,7 @@ final class CreateDelegationTokenHandler
     private static CreateDelegationTokenResponse withPrincipals(
             CreateDelegationTokenResponse response, RequestContext context, CreateDelegationTokenRequest request) {
         var owner = owner(context, request);
-        response.principalType(TokenRequests.type(owner)).principalName(Principal.nameOf(owner));
+        response.principalType(TokenRequests.type(owner)).principalName(ClientPrincipal.nameOf(owner));
         if (context.apiVersion() >= FIRST_VERSION_WITH_REQUESTER) {
             response.tokenRequesterPrincipalType(
                             TokenRequests.type(context.principal().text()))

@@ -2,11 +2,11 @@ package io.barnabas.broker.handler.security;
 
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DeleteAclsRequest;
 import io.barnabas.protocol.message.DeleteAclsResponse;
@@ -17,7 +17,7 @@ final class DeleteAclsHandler extends ChangeHandler<DeleteAclsRequest, DeleteAcl
     private final boolean enforcesAcls;
 
     DeleteAclsHandler(ControllerCall<DeleteAclsRequest, DeleteAclsResponse> controller, boolean enforcesAcls) {
-        super(ApiKey.DELETE_ACLS, Access.cluster(Operation.ALTER), controller);
+        super(ApiKey.DELETE_ACLS, Access.cluster(AclOperation.ALTER), controller);
         this.enforcesAcls = enforcesAcls;
     }
 

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -14,6 +13,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.AclFilter;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeAclsRequest;
 import io.barnabas.protocol.message.DescribeAclsResponse;
@@ -28,7 +28,7 @@ final class DescribeAclsHandler extends AbstractHandler<DescribeAclsRequest> {
     private record Resource(byte type, String name, byte patternType) {}
 
     DescribeAclsHandler(Cluster cluster, boolean enforcesAcls) {
-        super(ApiKey.DESCRIBE_ACLS, Access.cluster(Operation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
+        super(ApiKey.DESCRIBE_ACLS, Access.cluster(AclOperation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;
         this.enforcesAcls = enforcesAcls;
     }
@@ -71,7 +71,7 @@ final class DescribeAclsHandler extends AbstractHandler<DescribeAclsRequest> {
                         .add(new AclDescription()
                                 .principal(acl.principal())
                                 .host(acl.host())
-                                .operation(acl.operation())
+                                .operation(acl.operationCode())
                                 .permissionType(acl.permissionType()));
             }
         }

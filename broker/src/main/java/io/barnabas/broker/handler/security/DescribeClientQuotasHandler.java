@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.QuotaEntity;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeClientQuotasRequest;
 import io.barnabas.protocol.message.DescribeClientQuotasRequest.ComponentData;
@@ -36,7 +36,7 @@ final class DescribeClientQuotasHandler extends AbstractHandler<DescribeClientQu
     DescribeClientQuotasHandler(Cluster cluster) {
         super(
                 ApiKey.DESCRIBE_CLIENT_QUOTAS,
-                Access.cluster(Operation.DESCRIBE_CONFIGS),
+                Access.cluster(AclOperation.DESCRIBE_CONFIGS),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;

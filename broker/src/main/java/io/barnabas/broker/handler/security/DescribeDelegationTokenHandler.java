@@ -5,17 +5,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeDelegationTokenRequest;
 import io.barnabas.protocol.message.DescribeDelegationTokenResponse;
@@ -72,8 +72,8 @@ final class DescribeDelegationTokenHandler extends AbstractHandler<DescribeDeleg
 
     private static boolean isVisible(RequestContext context, DelegationTokenRecord token) {
         return principals(token).anyMatch(context.principal().text()::equals)
-                || context.allowsQuietly(Operation.DESCRIBE, ResourceType.DELEGATION_TOKEN, token.tokenId())
-                || context.allowsQuietly(Operation.DESCRIBE_TOKENS, ResourceType.USER, token.owner());
+                || context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.DELEGATION_TOKEN, token.tokenId())
+                || context.allowsQuietly(AclOperation.DESCRIBE_TOKENS, ResourceType.USER, token.owner());
     }
 
     private DescribedDelegationToken described(DelegationTokenRecord token, short version) {
@@ -81,20 +81,20 @@ final class DescribeDelegationTokenHandler extends AbstractHandler<DescribeDeleg
                 .tokenId(token.tokenId())
                 .hmac(secret.hmac(token.tokenId()))
                 .principalType(TokenRequests.type(token.owner()))
-                .principalName(Principal.nameOf(token.owner()))
+                .principalName(ClientPrincipal.nameOf(token.owner()))
                 .issueTimestamp(token.issueTimestamp())
                 .expiryTimestamp(token.expirationTimestamp())
                 .maxTimestamp(token.maxTimestamp())
                 .renewers(token.renewers().stream()
                         .map(renewer -> new DescribedDelegationTokenRenewer()
                                 .principalType(TokenRequests.type(renewer))
-                                .principalName(Principal.nameOf(renewer)))
+                                .principalName(ClientPrincipal.nameOf(renewer)))
                         .toList());
         return version < FIRST_VERSION_WITH_REQUESTER
                 ? described
                 : described
                         .tokenRequesterPrincipalType(TokenRequests.type(token.requester()))
-                        .tokenRequesterPrincipalName(Principal.nameOf(token.requester()));
+                        .tokenRequesterPrincipalName(ClientPrincipal.nameOf(token.requester()));
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -13,6 +12,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.ScramImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeUserScramCredentialsRequest;
 import io.barnabas.protocol.message.DescribeUserScramCredentialsResponse;
@@ -26,7 +26,7 @@ final class DescribeUserScramCredentialsHandler extends AbstractHandler<Describe
     DescribeUserScramCredentialsHandler(Cluster cluster) {
         super(
                 ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS,
-                Access.cluster(Operation.DESCRIBE),
+                Access.cluster(AclOperation.DESCRIBE),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;

@@ -3,8 +3,7 @@ package io.barnabas.broker.handler.security;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.security.token.TokenIssuer;
@@ -12,8 +11,9 @@ import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.broker.security.users.ScramRecords;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.controller.SecurityChanges;
-import io.barnabas.metadata.controller.TokenRules;
+import io.barnabas.metadata.controller.security.TokenRules;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterClientQuotasRequest;
 import io.barnabas.protocol.message.AlterClientQuotasResponse;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
@@ -74,7 +74,7 @@ final class LocalChanges {
 
     private static UserScramCredentialRecord credential(ScramCredentialUpsertion upsertion) {
         return ScramRecords.of(
-                Scram.ofType(upsertion.mechanism()).orElseThrow(),
+                ScramAlgorithm.ofType(upsertion.mechanism()).orElseThrow(),
                 upsertion.name(),
                 upsertion.salt(),
                 upsertion.iterations(),
@@ -104,6 +104,6 @@ final class LocalChanges {
 
     CompletionStage<ExpireDelegationTokenResponse> expireToken(
             RequestContext context, ExpireDelegationTokenRequest request) {
-        return by(context).expireToken(request, tokens, context.allowsOnClusterQuietly(Operation.ALTER));
+        return by(context).expireToken(request, tokens, context.allowsOnClusterQuietly(AclOperation.ALTER));
     }
 }

@@ -5,9 +5,9 @@ import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.UnsupportedLog;
 import io.barnabas.protocol.ErrorCode;
@@ -29,7 +29,7 @@ final class SaslHandshakeHandler extends AbstractHandler<SaslHandshakeRequest> {
 
     @Override
     public CompletionStage<SaslHandshakeResponse> handle(RequestContext context, SaslHandshakeRequest request) {
-        if (context.principal().proof() == Principal.Proof.NONE) {
+        if (context.principal().proof() == ClientPrincipal.Proof.NONE) {
             unsupported.sasl(context, request.mechanism());
         }
         return CompletableFuture.completedFuture(failure(context, request, ErrorCode.ILLEGAL_SASL_STATE));

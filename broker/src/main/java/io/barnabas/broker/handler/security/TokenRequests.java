@@ -1,6 +1,6 @@
 package io.barnabas.broker.handler.security;
 
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.RequestContext;
 
 /** What the four APIs for delegation tokens have in common. */
@@ -15,7 +15,7 @@ final class TokenRequests {
      * delegation token, because it could create new tokens and so keep its access for ever.
      */
     static boolean areAllowed(RequestContext context) {
-        return context.principal().proof() == Principal.Proof.CREDENTIALS;
+        return context.principal().proof() == ClientPrincipal.Proof.CREDENTIALS;
     }
 
     /** The type of a principal such as {@code User:alice}. */

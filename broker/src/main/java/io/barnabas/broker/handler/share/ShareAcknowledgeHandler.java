@@ -60,8 +60,8 @@ public final class ShareAcknowledgeHandler extends AbstractHandler<ShareAcknowle
         });
     }
 
-    private static Acknowledgements acknowledgementsOf(ShareAcknowledgeRequest request) {
-        var acknowledgements = new Acknowledgements(request.isRenewAck());
+    private static RequestAcknowledgements acknowledgementsOf(ShareAcknowledgeRequest request) {
+        var acknowledgements = new RequestAcknowledgements(request.isRenewAck());
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var own = acknowledgements.of(new PartitionId(topic.topicId(), partition.partitionIndex()));
@@ -74,7 +74,7 @@ public final class ShareAcknowledgeHandler extends AbstractHandler<ShareAcknowle
     }
 
     private ShareAcknowledgeResponse response(
-            RequestContext context, String groupId, Acknowledgements acknowledgements) {
+            RequestContext context, String groupId, RequestAcknowledgements acknowledgements) {
         var response = new ShareAcknowledgeResponse()
                 .acquisitionLockTimeoutMs(requests.shares().rules(groupId).lockMs());
         var topics = new LinkedHashMap<Uuid, ShareAcknowledgeTopicResponse>();

@@ -36,7 +36,7 @@ final class ShareFetchAnswer {
         this.response = new ShareFetchResponse().acquisitionLockTimeoutMs(lockMs);
     }
 
-    ShareFetchResponse of(List<ShareTarget> targets, Acknowledgements acknowledgements) {
+    ShareFetchResponse of(List<ShareTarget> targets, RequestAcknowledgements acknowledgements) {
         int throttleMs = context.connection().quotas().fetchThrottleMs(context, () -> sizeBytes(targets));
         response.throttleTimeMs(throttleMs);
         for (var target : targets) {

@@ -6,12 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.share.partition.Claim;
-import io.barnabas.broker.share.partition.Delivery;
-import io.barnabas.broker.share.partition.Demand;
+import io.barnabas.broker.share.partition.AcquireLimits;
+import io.barnabas.broker.share.partition.DeliveredRecords;
+import io.barnabas.broker.share.partition.ShareFetchClaim;
 import io.barnabas.broker.share.partition.ShareRules;
 import io.barnabas.broker.share.partition.WaitingFetches;
 import io.barnabas.broker.share.session.ShareSession;
@@ -19,6 +18,7 @@ import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ShareFetchRequest;
 import io.barnabas.protocol.message.ShareFetchResponse;
 
@@ -36,7 +36,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
     private final ShareRequests requests;
     private final RequestContext context;
     private final ShareSession session;
-    private final Acknowledgements acknowledgements;
+    private final RequestAcknowledgements acknowledgements;
     private final int epoch;
     private final int maxWaitMs;
     private final int minBytes;
@@ -76,7 +76,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
             RequestContext context,
             ShareFetchRequest request,
             ShareSession session,
-            Acknowledgements acknowledgements,
+            RequestAcknowledgements acknowledgements,
             int maxBytes) {
         this.requests = requests;
         this.context = context;
@@ -182,17 +182,17 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
         respondOrWait();
     }
 
-    private final class ClaimOf implements Claim {
+    private final class ClaimOf implements ShareFetchClaim {
         private final int index;
-        private final Demand demand =
-                new Demand(session.memberId(), (int) leftRecords, isExact, batchSize, (int) leftBytes, !hasRecords);
+        private final AcquireLimits demand = new AcquireLimits(
+                session.memberId(), (int) leftRecords, isExact, batchSize, (int) leftBytes, !hasRecords);
 
         ClaimOf(int index) {
             this.index = index;
         }
 
         @Override
-        public Demand demand() {
+        public AcquireLimits demand() {
             return demand;
         }
 
@@ -202,12 +202,12 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
         }
 
         @Override
-        public void deliver(Delivery delivery) {
+        public void deliver(DeliveredRecords delivery) {
             post(() -> received(index, delivery));
         }
     }
 
-    private void received(int index, Delivery delivery) {
+    private void received(int index, DeliveredRecords delivery) {
         targets.get(index).delivery = delivery;
         for (var acquired : delivery.acquired()) {
             leftRecords -= acquired.size();
@@ -287,7 +287,7 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
             resolve(target);
         } else {
             target.share = null;
-            target.delivery = Delivery.failed(ending);
+            target.delivery = DeliveredRecords.failed(ending);
         }
         hasNews |= target.share == null;
     }
@@ -340,14 +340,14 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
      * acknowledgements, but at its next request.
      */
     private void withholdForbidden() {
-        boolean readsGroup = context.allows(Operation.READ, ResourceType.GROUP, session.groupId());
+        boolean readsGroup = context.allows(AclOperation.READ, ResourceType.GROUP, session.groupId());
         for (var target : targets) {
             if (target.delivery.acquired().isEmpty()) {
                 continue;
             }
-            if (!context.allows(Operation.READ, ResourceType.TOPIC, target.name.topic())) {
+            if (!context.allows(AclOperation.READ, ResourceType.TOPIC, target.name.topic())) {
                 target.giveBack(session.memberId());
-                target.delivery = Delivery.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+                target.delivery = DeliveredRecords.failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
             } else if (!readsGroup) {
                 target.giveBack(session.memberId());
             }

@@ -11,7 +11,7 @@ import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.share.partition.Delivery;
+import io.barnabas.broker.share.partition.DeliveredRecords;
 import io.barnabas.broker.share.session.ShareSession;
 import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.protocol.ErrorCode;
@@ -92,8 +92,8 @@ public final class ShareFetchHandler extends AbstractHandler<ShareFetchRequest> 
         session.whenEnded(() -> connection.thread().execute(() -> connection.whenClosed(session, null)));
     }
 
-    private static Acknowledgements acknowledgementsOf(ShareFetchRequest request) {
-        var acknowledgements = new Acknowledgements(request.isRenewAck());
+    private static RequestAcknowledgements acknowledgementsOf(ShareFetchRequest request) {
+        var acknowledgements = new RequestAcknowledgements(request.isRenewAck());
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var own = acknowledgements.of(new PartitionId(topic.topicId(), partition.partitionIndex()));
@@ -148,7 +148,7 @@ public final class ShareFetchHandler extends AbstractHandler<ShareFetchRequest> 
     @Override
     public void discard(ApiMessage response) {
         for (var topic : ((ShareFetchResponse) response).responses()) {
-            topic.partitions().forEach(partition -> Delivery.drop(partition.records()));
+            topic.partitions().forEach(partition -> DeliveredRecords.drop(partition.records()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.share;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.partition.Partitions;
@@ -11,6 +10,7 @@ import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 
 /** What ShareFetch and ShareAcknowledge both use and check. */
 public record ShareRequests(
@@ -31,7 +31,7 @@ public record ShareRequests(
         if (groupId == null) {
             return ErrorCode.INVALID_REQUEST;
         }
-        if (!context.allows(Operation.READ, ResourceType.GROUP, groupId)) {
+        if (!context.allows(AclOperation.READ, ResourceType.GROUP, groupId)) {
             return ErrorCode.GROUP_AUTHORIZATION_FAILED;
         }
         boolean isValid = memberId != null && !memberId.isEmpty() && memberId.length() <= MAX_MEMBER_ID_LENGTH;
@@ -40,7 +40,7 @@ public record ShareRequests(
 
     /** The error for a partition of a known topic. */
     ErrorCode check(RequestContext context, TopicPartition partition) {
-        if (!context.allows(Operation.READ, ResourceType.TOPIC, partition.topic())) {
+        if (!context.allows(AclOperation.READ, ResourceType.TOPIC, partition.topic())) {
             return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
         }
         return cluster.contains(partition) ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -2,7 +2,7 @@ package io.barnabas.broker.handler.share;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.share.partition.Delivery;
+import io.barnabas.broker.share.partition.DeliveredRecords;
 import io.barnabas.broker.share.partition.SharePartition;
 import io.barnabas.broker.share.session.ShareSession;
 import io.barnabas.protocol.ErrorCode;
@@ -21,7 +21,7 @@ final class ShareTarget {
     /** Null if the partition cannot be served. */
     SharePartition share;
 
-    Delivery delivery = Delivery.NOTHING;
+    DeliveredRecords delivery = DeliveredRecords.NOTHING;
 
     ShareTarget(ShareSession.Entry entry) {
         this.entry = entry;
@@ -46,16 +46,16 @@ final class ShareTarget {
             }
         }
         if (error != ErrorCode.NONE) {
-            delivery = Delivery.failed(error);
+            delivery = DeliveredRecords.failed(error);
         }
     }
 
     /** Takes back the records, which the client will not get. */
     void giveBack(String memberId) {
         if (!delivery.acquired().isEmpty()) {
-            Delivery.drop(delivery.records());
+            DeliveredRecords.drop(delivery.records());
             share.giveBack(memberId, delivery.acquired());
-            delivery = Delivery.NOTHING;
+            delivery = DeliveredRecords.NOTHING;
         }
     }
 }

@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.share.StateAnswer;
 import io.barnabas.broker.coordinator.share.StateCall;
 import io.barnabas.broker.job.CompletableFutures;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.share.state.ShareCoordinator;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -28,7 +28,7 @@ abstract class StateHandler<Q extends ApiMessage> extends AbstractHandler<Q> {
 
     StateHandler(ApiKey api, ShareCoordinator coordinator) {
         // Requests overlap, because one connection carries those of all groups, and each waits for a commit.
-        super(api, Access.cluster(Operation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.OVERLAPPING);
+        super(api, Access.cluster(AclOperation.CLUSTER_ACTION), Cost.PER_ENTRY, Ordering.OVERLAPPING);
         this.coordinator = coordinator;
     }
 

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.groups.AnswerBudget;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.streams.StreamsGroups;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -18,8 +18,8 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.streams.StreamsGroups;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.StreamsGroupDescribeRequest;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse;
@@ -55,7 +55,7 @@ final class StreamsGroupDescribeHandler extends AbstractHandler<StreamsGroupDesc
         var described = new HashMap<String, CompletableFuture<DescribedGroup>>();
         var budget = new AnswerBudget();
         for (String group : request.groupIds()) {
-            if (context.allows(Operation.DESCRIBE, ResourceType.GROUP, group)) {
+            if (context.allows(AclOperation.DESCRIBE, ResourceType.GROUP, group)) {
                 answers.add(described.computeIfAbsent(group, id -> describe(context, request, id, budget)));
             } else {
                 response.groups().add(failed(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
@@ -102,7 +102,7 @@ final class StreamsGroupDescribeHandler extends AbstractHandler<StreamsGroupDesc
                                                 one.stateChangelogTopics().stream())
                                         .map(TopicInfo::name)))
                         .distinct()
-                        .allMatch(topic -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic));
+                        .allMatch(topic -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
     }
 
     private static DescribedGroup failed(String group, ErrorCode error) {

@@ -7,13 +7,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.broker.coordinator.group.streams.StreamsChecks;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
-import io.barnabas.broker.coordinator.group.streams.topology.Status;
+import io.barnabas.broker.coordinator.group.streams.topology.HeartbeatStatus;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.streams.StreamsGroups;
+import io.barnabas.broker.groups.streams.TopologyTopics;
 import io.barnabas.broker.handler.group.GroupHandlers;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -21,10 +22,9 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.streams.StreamsGroups;
-import io.barnabas.broker.streams.TopologyTopics;
-import io.barnabas.metadata.controller.TopicNames;
+import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
@@ -37,7 +37,7 @@ import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
  */
 final class StreamsGroupHeartbeatHandler extends AbstractHandler<StreamsGroupHeartbeatRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.READ, ResourceType.GROUP, (StreamsGroupHeartbeatRequest request) -> request.groupId())
+                    AclOperation.READ, ResourceType.GROUP, (StreamsGroupHeartbeatRequest request) -> request.groupId())
             .and(Access.PER_RESOURCE);
 
     private final GroupCoordinator coordinator;
@@ -87,9 +87,10 @@ final class StreamsGroupHeartbeatHandler extends AbstractHandler<StreamsGroupHea
                 .filter(Objects::nonNull)
                 .findFirst()
                 .map(why -> new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, why))
-                .or(() -> names.stream().allMatch(name -> context.allows(Operation.DESCRIBE, ResourceType.TOPIC, name))
-                        ? Optional.empty()
-                        : Optional.of(new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null)));
+                .or(() ->
+                        names.stream().allMatch(name -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name))
+                                ? Optional.empty()
+                                : Optional.of(new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null)));
     }
 
     private StreamsGroupHeartbeatResponse create(
@@ -98,7 +99,7 @@ final class StreamsGroupHeartbeatHandler extends AbstractHandler<StreamsGroupHea
             List<CreatableTopic> missing,
             StreamsGroupHeartbeatResponse response) {
         for (var status : response.status()) {
-            if (status.statusCode() == Status.MISSING_INTERNAL_TOPICS.code()) {
+            if (status.statusCode() == HeartbeatStatus.MISSING_INTERNAL_TOPICS.code()) {
                 long pauseMs = streams.settingsOf(groupId).heartbeatIntervalMs();
                 topics.create(context, missing, pauseMs)
                         .ifPresent(obstacle -> status.statusDetail(status.statusDetail() + "; " + obstacle));

@@ -3,17 +3,17 @@ package io.barnabas.broker.handler.streams;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.group.streams.StreamsProtocol;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.streams.StreamsGroups;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.broker.streams.StreamsGroups;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateResponse;
@@ -25,7 +25,7 @@ import io.barnabas.protocol.message.StreamsGroupTopologyDescriptionUpdateRespons
 final class StreamsGroupTopologyDescriptionUpdateHandler
         extends AbstractHandler<StreamsGroupTopologyDescriptionUpdateRequest> {
     private static final Access ACCESS = Access.to(
-            Operation.READ,
+            AclOperation.READ,
             ResourceType.GROUP,
             (StreamsGroupTopologyDescriptionUpdateRequest request) -> request.groupId());
 

@@ -4,9 +4,9 @@ import java.util.List;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.groups.GroupCoordinator;
+import io.barnabas.broker.groups.streams.StreamsGroups;
+import io.barnabas.broker.groups.streams.TopologyTopics;
 import io.barnabas.broker.request.Handler;
-import io.barnabas.broker.streams.StreamsGroups;
-import io.barnabas.broker.streams.TopologyTopics;
 
 /** All handlers of this package. */
 public final class StreamsHandlers {

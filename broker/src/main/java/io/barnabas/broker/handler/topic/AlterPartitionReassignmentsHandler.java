@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.topic;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsResponse.ReassignablePartitionResponse;
@@ -24,7 +24,7 @@ public final class AlterPartitionReassignmentsHandler
             ControllerCall<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse> controller) {
         super(
                 ApiKey.ALTER_PARTITION_REASSIGNMENTS,
-                Access.cluster(Operation.ALTER),
+                Access.cluster(AclOperation.ALTER),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME,
                 controller);

@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.topic;
 import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreatePartitionsRequest;
 import io.barnabas.protocol.message.CreatePartitionsResponse;
@@ -32,7 +32,7 @@ public final class CreatePartitionsHandler extends AbstractHandler<CreatePartiti
         var refused = new ArrayList<CreatePartitionsTopicResult>();
         request.topics().removeIf(topic -> {
             boolean refuses = !repeated.contains(topic.name())
-                    && !context.allows(Operation.ALTER, ResourceType.TOPIC, topic.name());
+                    && !context.allows(AclOperation.ALTER, ResourceType.TOPIC, topic.name());
             if (refuses) {
                 refused.add(new CreatePartitionsTopicResult()
                         .name(topic.name())

@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.topic;
 import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
@@ -12,6 +11,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.CreateTopicsRequest;
 import io.barnabas.protocol.message.CreateTopicsResponse;
@@ -50,7 +50,7 @@ public final class CreateTopicsHandler extends AbstractHandler<CreateTopicsReque
                 response.topics().stream()
                         .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())
                         .filter(topic ->
-                                !context.allowsQuietly(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name()))
+                                !context.allowsQuietly(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name()))
                         .forEach(CreateTopicsHandler::hideConfigs);
             }
             response.topics().addAll(refused);

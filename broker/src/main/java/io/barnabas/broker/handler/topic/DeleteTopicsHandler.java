@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -17,6 +16,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DeleteTopicsRequest;
 import io.barnabas.protocol.message.DeleteTopicsResponse;
@@ -43,7 +43,7 @@ public final class DeleteTopicsHandler extends AbstractHandler<DeleteTopicsReque
             var error = context.apiVersion() < 3 ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED;
             return CompletableFuture.completedFuture(failure(context, request, error));
         }
-        if (context.allowsOnClusterQuietly(Operation.DELETE)) {
+        if (context.allowsOnClusterQuietly(AclOperation.DELETE)) {
             return controller.ask(context, request);
         }
         var repeated = TopicNames.repeated(Stream.concat(
@@ -72,8 +72,8 @@ public final class DeleteTopicsHandler extends AbstractHandler<DeleteTopicsReque
             return false;
         }
         var known = byId ? topic.name() : name;
-        boolean visible = context.allows(Operation.DESCRIBE, ResourceType.TOPIC, known);
-        if (visible && (topic == null || context.allows(Operation.DELETE, ResourceType.TOPIC, known))) {
+        boolean visible = context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, known);
+        if (visible && (topic == null || context.allows(AclOperation.DELETE, ResourceType.TOPIC, known))) {
             return false;
         }
         refused.add(new DeletableTopicResult()

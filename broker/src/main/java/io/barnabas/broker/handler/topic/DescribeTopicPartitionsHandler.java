@@ -5,7 +5,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeTopicPartitionsRequest;
 import io.barnabas.protocol.message.DescribeTopicPartitionsResponse;
@@ -48,7 +48,7 @@ public final class DescribeTopicPartitionsHandler extends AbstractHandler<Descri
         var names = new TreeSet<String>();
         if (all) {
             for (var topic : cluster.image().topics().all()) {
-                if (context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+                if (context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
                     names.add(topic.name());
                 }
             }
@@ -66,7 +66,7 @@ public final class DescribeTopicPartitionsHandler extends AbstractHandler<Descri
         var description = new TopicDescription(cluster, context.listenerName(), NEWEST_METADATA);
         int left = Math.max(1, Math.min(maxPartitions, request.responsePartitionLimit()));
         for (String name : cursor == null ? names : names.tailSet(cursor.topicName())) {
-            if (!all && !context.allows(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+            if (!all && !context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
                 refused.add(new DescribeTopicPartitionsResponseTopic()
                         .name(name)
                         .topicId(Uuid.ZERO)

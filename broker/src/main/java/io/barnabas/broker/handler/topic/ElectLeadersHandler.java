@@ -1,6 +1,5 @@
 package io.barnabas.broker.handler.topic;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
 import io.barnabas.broker.request.ControllerCallHandler;
@@ -8,6 +7,7 @@ import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ElectLeadersRequest;
 import io.barnabas.protocol.message.ElectLeadersResponse;
@@ -21,7 +21,7 @@ import io.barnabas.protocol.message.ElectLeadersResponse.ReplicaElectionResult;
  */
 public final class ElectLeadersHandler extends ControllerCallHandler<ElectLeadersRequest, ElectLeadersResponse> {
     public ElectLeadersHandler(ControllerCall<ElectLeadersRequest, ElectLeadersResponse> controller) {
-        super(ApiKey.ELECT_LEADERS, Access.cluster(Operation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
+        super(ApiKey.ELECT_LEADERS, Access.cluster(AclOperation.ALTER), Cost.HIGH, Ordering.ONE_AT_A_TIME, controller);
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ListPartitionReassignmentsRequest;
 import io.barnabas.protocol.message.ListPartitionReassignmentsResponse;
@@ -32,7 +32,7 @@ public final class ListPartitionReassignmentsHandler extends AbstractHandler<Lis
     public ListPartitionReassignmentsHandler(Cluster cluster) {
         super(
                 ApiKey.LIST_PARTITION_REASSIGNMENTS,
-                Access.cluster(Operation.DESCRIBE),
+                Access.cluster(AclOperation.DESCRIBE),
                 Cost.HIGH,
                 Ordering.ONE_AT_A_TIME);
         this.cluster = cluster;

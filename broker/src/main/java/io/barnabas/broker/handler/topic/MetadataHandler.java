@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
 import io.barnabas.broker.request.AbstractHandler;
@@ -21,6 +20,7 @@ import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.TopicImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataRequest.MetadataRequestTopic;
@@ -156,7 +156,7 @@ public final class MetadataHandler extends AbstractHandler<MetadataRequest> {
         var topics = new ArrayList<MetadataResponseTopic>();
         if (request.topics() == null || version == 0 && request.topics().isEmpty()) {
             for (TopicImage topic : cluster.image().topics().all()) {
-                if (context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
+                if (context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())) {
                     topics.add(description.of(topic));
                 }
             }
@@ -185,7 +185,7 @@ public final class MetadataHandler extends AbstractHandler<MetadataRequest> {
         if (topic == null) {
             return refused(ErrorCode.UNKNOWN_TOPIC_ID, null, id);
         }
-        return context.allows(Operation.DESCRIBE, ResourceType.TOPIC, topic.name())
+        return context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name())
                 ? description.of(topic)
                 : refused(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null, id);
     }
@@ -202,7 +202,7 @@ public final class MetadataHandler extends AbstractHandler<MetadataRequest> {
             boolean creates,
             Set<String> missing) {
         for (String name : names) {
-            if (!context.allows(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+            if (!context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name)) {
                 topics.add(refused(ErrorCode.TOPIC_AUTHORIZATION_FAILED, name, Uuid.ZERO));
                 continue;
             }

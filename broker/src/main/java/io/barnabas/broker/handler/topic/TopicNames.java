@@ -5,10 +5,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 
 /** Checks the names of topics. */
 final class TopicNames {
@@ -34,8 +34,8 @@ final class TopicNames {
 
     /** Whether the client may create a topic with this name. */
     static boolean isCreatable(RequestContext context, String name) {
-        return context.allowsOnClusterQuietly(Operation.CREATE)
-                || context.allows(Operation.CREATE, ResourceType.TOPIC, name);
+        return context.allowsOnClusterQuietly(AclOperation.CREATE)
+                || context.allows(AclOperation.CREATE, ResourceType.TOPIC, name);
     }
 
     /** The names or ids that a request contains more than once. The controller refuses them. */

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.PartitionLists;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
@@ -16,6 +15,7 @@ import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AddOffsetsToTxnRequest;
 import io.barnabas.protocol.message.AddOffsetsToTxnResponse;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
@@ -29,10 +29,11 @@ import io.barnabas.protocol.message.ApiKey;
  */
 final class AddOffsetsToTxnHandler extends AbstractHandler<AddOffsetsToTxnRequest> {
     private static final Access ACCESS = Access.to(
-                    Operation.WRITE,
+                    AclOperation.WRITE,
                     ResourceType.TRANSACTIONAL_ID,
                     (AddOffsetsToTxnRequest request) -> request.transactionalId())
-            .and(Access.to(Operation.READ, ResourceType.GROUP, (AddOffsetsToTxnRequest request) -> request.groupId()));
+            .and(Access.to(
+                    AclOperation.READ, ResourceType.GROUP, (AddOffsetsToTxnRequest request) -> request.groupId()));
 
     private static final short FIRST_VERSION_WITH_FENCED = 2;
 

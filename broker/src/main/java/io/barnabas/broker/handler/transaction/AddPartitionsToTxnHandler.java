@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.coordinator.transaction.PartitionLists;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
@@ -22,6 +21,7 @@ import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest;
 import io.barnabas.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
 import io.barnabas.protocol.message.AddPartitionsToTxnResponse;
@@ -65,7 +65,7 @@ final class AddPartitionsToTxnHandler extends AbstractHandler<AddPartitionsToTxn
     @Override
     public CompletionStage<AddPartitionsToTxnResponse> handle(
             RequestContext context, AddPartitionsToTxnRequest request) {
-        if (context.apiVersion() >= FIRST_BROKER_VERSION && !context.allowsOnCluster(Operation.CLUSTER_ACTION)) {
+        if (context.apiVersion() >= FIRST_BROKER_VERSION && !context.allowsOnCluster(AclOperation.CLUSTER_ACTION)) {
             return CompletableFuture.completedFuture(failure(context, request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
         }
         if (context.apiVersion() < FIRST_BROKER_VERSION) {
@@ -95,7 +95,7 @@ final class AddPartitionsToTxnHandler extends AbstractHandler<AddPartitionsToTxn
             RequestContext context, AddPartitionsToTxnTransaction transaction) {
         boolean ofClient = context.apiVersion() < FIRST_BROKER_VERSION;
         if (ofClient
-                && !context.allows(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, transaction.transactionalId())) {
+                && !context.allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transaction.transactionalId())) {
             return CompletableFuture.completedFuture(
                     TransactionShard.added(transaction, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
         }
@@ -128,7 +128,7 @@ final class AddPartitionsToTxnHandler extends AbstractHandler<AddPartitionsToTxn
     }
 
     private boolean mayWrite(RequestContext context, String topic) {
-        return !cluster.isInternal(topic) && context.allows(Operation.WRITE, ResourceType.TOPIC, topic);
+        return !cluster.isInternal(topic) && context.allows(AclOperation.WRITE, ResourceType.TOPIC, topic);
     }
 
     private static AddPartitionsToTxnResponse forOldClient(AddPartitionsToTxnResponse response) {

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -15,6 +14,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeTransactionsRequest;
 import io.barnabas.protocol.message.DescribeTransactionsResponse;
@@ -45,7 +45,7 @@ final class DescribeTransactionsHandler extends AbstractHandler<DescribeTransact
     }
 
     private CompletableFuture<TransactionState> describe(RequestContext context, String id) {
-        if (!context.allows(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)) {
+        if (!context.allows(AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id)) {
             return CompletableFuture.completedFuture(unknown(id, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
         }
         if (id.isEmpty()) {
@@ -57,7 +57,7 @@ final class DescribeTransactionsHandler extends AbstractHandler<DescribeTransact
                     described
                             .topics()
                             .removeIf(topic ->
-                                    !context.allowsQuietly(Operation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
+                                    !context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic()));
                     return described;
                 });
     }

@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.transaction;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -13,6 +12,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.EndTxnRequest;
 import io.barnabas.protocol.message.EndTxnResponse;
@@ -25,7 +25,7 @@ import io.barnabas.protocol.message.EndTxnResponse;
  */
 final class EndTxnHandler extends AbstractHandler<EndTxnRequest> {
     private static final Access ACCESS = Access.to(
-            Operation.WRITE, ResourceType.TRANSACTIONAL_ID, (EndTxnRequest request) -> request.transactionalId());
+            AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, (EndTxnRequest request) -> request.transactionalId());
 
     private static final short FIRST_VERSION_WITH_FENCED = 2;
     private static final short FIRST_VERSION_THAT_RAISES_THE_EPOCH = 5;

@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.transaction;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.controlplane.channel.ProducerIds;
 import io.barnabas.broker.coordinator.transaction.TransactionShard;
 import io.barnabas.broker.request.AbstractHandler;
@@ -14,6 +13,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.InitProducerIdRequest;
 import io.barnabas.protocol.message.InitProducerIdResponse;
@@ -85,12 +85,12 @@ final class InitProducerIdHandler extends AbstractHandler<InitProducerIdRequest>
     /** A producer without a transactional id only needs permission to write to any topic. */
     private static ErrorCode refusal(RequestContext context, String transactionalId) {
         if (transactionalId != null) {
-            return context.allows(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)
+            return context.allows(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, transactionalId)
                     ? ErrorCode.NONE
                     : ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         }
-        return context.allowsAny(Operation.WRITE, ResourceType.TOPIC)
-                        || context.allowsOnCluster(Operation.IDEMPOTENT_WRITE)
+        return context.allowsAny(AclOperation.WRITE, ResourceType.TOPIC)
+                        || context.allowsOnCluster(AclOperation.IDEMPOTENT_WRITE)
                 ? ErrorCode.NONE
                 : ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     }

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.coordinator.transaction.TransactionFilter;
 import io.barnabas.broker.coordinator.transaction.TransactionState;
 import io.barnabas.broker.job.CompletableFutures;
@@ -23,6 +22,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionCoordinator;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ListTransactionsRequest;
 import io.barnabas.protocol.message.ListTransactionsResponse;
@@ -98,7 +98,7 @@ final class ListTransactionsHandler extends AbstractHandler<ListTransactionsRequ
                 }
                 for (var id : list.join()) {
                     if (context.allowsQuietly(
-                            Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id.transactionalId())) {
+                            AclOperation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, id.transactionalId())) {
                         response.transactionStates().add(id);
                     }
                 }

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -18,6 +17,7 @@ import io.barnabas.broker.transactions.MarkerWriter;
 import io.barnabas.broker.transactions.TransactionMarker;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.WriteTxnMarkersRequest;
 import io.barnabas.protocol.message.WriteTxnMarkersRequest.WritableTxnMarker;
@@ -39,7 +39,7 @@ final class WriteTxnMarkersHandler extends AbstractHandler<WriteTxnMarkersReques
     WriteTxnMarkersHandler(MarkerWriter markers) {
         super(
                 ApiKey.WRITE_TXN_MARKERS,
-                Access.cluster(Operation.ALTER, Operation.CLUSTER_ACTION),
+                Access.cluster(AclOperation.ALTER, AclOperation.CLUSTER_ACTION),
                 Cost.PER_ENTRY,
                 Ordering.OVERLAPPING);
         this.markers = markers;

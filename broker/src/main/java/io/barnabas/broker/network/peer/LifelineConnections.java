@@ -75,9 +75,9 @@ public final class LifelineConnections implements Lifelines {
 
     private CompletionStage<Lifeline> connect(int nodeId, HostPort address, PeerSettings chosen) {
         var loop = threads.group().next();
-        var dialer = new Dialer(threads, loop, chosen, nodeId, address, this::setUp);
+        var dialer = new PeerDialer(threads, loop, chosen, nodeId, address, this::setUp);
         try {
-            loop.execute(() -> dialer.start(HostNames.SYSTEM, null));
+            loop.execute(() -> dialer.start(PeerAddressLookup.SYSTEM, null));
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new IOException("this node is shutting down", e));
         }

@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.Advice;
-import io.barnabas.broker.client.Handshake;
+import io.barnabas.broker.client.ClientFileAdvice;
+import io.barnabas.broker.client.ConnectionHandshake;
+import io.barnabas.broker.client.FetchTopicNames;
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.TopicNames;
 import io.barnabas.broker.client.security.RefusalException;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Frame;
@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to one node for one {@link Lane}. It is opened when a request needs it ({@link Dialer}).
+ * The connection to one node for one {@link Lane}. It is opened when a request needs it ({@link PeerDialer}).
  * If it breaks, the requests without a response fail, and those that were not sent yet wait for the next
  * connection. If no connection can be opened, they fail, too, and the next attempt waits a while. Before a SASL
  * session ends, requests wait until those under way are answered and the connection has logged in again.
@@ -63,9 +63,9 @@ final class PeerConnection {
     private final Lane lane;
     private final IoThreads threads;
     private final ConnectionLimits limits;
-    private final Credentials credentials;
+    private final PeerCredentials credentials;
     private final Supplier<HostPort> addresses;
-    private final HostNames names;
+    private final PeerAddressLookup names;
     private final EventLoop loop;
 
     private final ArrayDeque<PeerCall> waiting = new ArrayDeque<>();
@@ -76,7 +76,7 @@ final class PeerConnection {
     private Link link;
 
     /** The attempt to connect; null if there is none. */
-    private Dialer dialer;
+    private PeerDialer dialer;
     /** The address of the last connection that was given up; null if there is none. */
     private InetAddress shunned;
 
@@ -100,9 +100,9 @@ final class PeerConnection {
             EventLoop loop,
             ConnectionLimits limits,
             PeerSettings settings,
-            Credentials credentials,
+            PeerCredentials credentials,
             Supplier<HostPort> addresses,
-            HostNames names) {
+            PeerAddressLookup names) {
         this.nodeId = nodeId;
         this.lane = lane;
         this.threads = threads;
@@ -167,7 +167,7 @@ final class PeerConnection {
                 && link.context.channel().isWritable()) {
             var call = waiting.poll();
             short version = link.versionOf(call);
-            if (version == Handshake.NO_VERSION) {
+            if (version == ConnectionHandshake.NO_VERSION) {
                 fail(call, "it offers no version of this API that this node knows", false);
             } else {
                 write(call, version);
@@ -211,14 +211,14 @@ final class PeerConnection {
             return;
         }
         settings = settings.securedBy(security);
-        dialer = new Dialer(threads, loop, settings, nodeId, address, this::setUp);
+        dialer = new PeerDialer(threads, loop, settings, nodeId, address, this::setUp);
         dialer.connected.whenComplete((connected, failure) -> {
             dialer = null;
             connecting = false;
             if (failure == null) {
                 begin(connected);
             } else if (failure instanceof RefusalException refusal && security.isClient()) {
-                unreachable(withoutFullStop(refusal.getMessage() + ". " + Advice.after(refusal.kind())));
+                unreachable(withoutFullStop(refusal.getMessage() + ". " + ClientFileAdvice.after(refusal.kind())));
             } else if (failure instanceof RefusalException) {
                 backOff();
                 failAll(waiting, failure.getMessage(), false);
@@ -248,7 +248,7 @@ final class PeerConnection {
         channel.pipeline().addLast(new IdleCloser(settings.maxIdleMs(), limits.nanoTime()), frames, next);
     }
 
-    private void begin(Dialer.Connected connected) {
+    private void begin(PeerDialer.Connected connected) {
         var next = connected.channel().pipeline().get(Link.class);
         if (next == null || !connected.channel().isActive()) {
             unreachable("it closed the connection");
@@ -389,9 +389,9 @@ final class PeerConnection {
     private final class Link extends ChannelInboundHandlerAdapter implements FrameDecoder.Closings {
         private ChannelHandlerContext context;
         private final Map<ApiKey, Short> versions = new EnumMap<>(ApiKey.class);
-        private Handshake handshake;
+        private ConnectionHandshake handshake;
         /** The login that renews the session; null while none is under way. */
-        private Greeting login;
+        private PeerHandshake login;
 
         private HostPort address;
         private boolean wasAnswered;
@@ -407,7 +407,7 @@ final class PeerConnection {
 
         private short versionOf(PeerCall call) {
             short version = versions.computeIfAbsent(call.api, handshake::versionOf);
-            return settings.security().isClient() ? TopicNames.versionFor(call.request, version) : version;
+            return settings.security().isClient() ? FetchTopicNames.versionFor(call.request, version) : version;
         }
 
         /** Whether requests may be sent. If the session is too old for that, it is renewed as soon as possible. */
@@ -425,7 +425,7 @@ final class PeerConnection {
         /** If this fails, the waiting requests get a new connection, which also reports a refusal. */
         @SuppressWarnings("FutureReturnValueIgnored") // The callback handles failures.
         private void logInAgain() {
-            login = Greeting.again(handshake, address, settings);
+            login = PeerHandshake.again(handshake, address, settings);
             login.ready.whenComplete((renewed, failure) -> {
                 login = null;
                 if (failure == null) {

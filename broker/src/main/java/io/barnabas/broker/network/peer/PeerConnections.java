@@ -34,9 +34,9 @@ public final class PeerConnections implements Peers {
     private final IoThreads threads;
     private final ConnectionLimits limits;
     private final PeerSettings settings;
-    private final Credentials credentials;
+    private final PeerCredentials credentials;
     private final IntFunction<HostPort> addresses;
-    private final HostNames names;
+    private final PeerAddressLookup names;
     private final Map<Target, PeerConnection> connections = new ConcurrentHashMap<>();
     private final LoopChoice bulkLoops;
     private volatile boolean closed;
@@ -49,7 +49,7 @@ public final class PeerConnections implements Peers {
      */
     public PeerConnections(
             IoThreads threads, ConnectionLimits limits, PeerSettings settings, IntFunction<HostPort> addresses) {
-        this(threads, limits, settings, addresses, HostNames.SYSTEM);
+        this(threads, limits, settings, addresses, PeerAddressLookup.SYSTEM);
     }
 
     /** @param resolvers looks up host names, which may take long */
@@ -59,7 +59,7 @@ public final class PeerConnections implements Peers {
             PeerSettings settings,
             IntFunction<HostPort> addresses,
             Executor resolvers) {
-        this(threads, limits, settings, addresses, new HostNames(resolvers));
+        this(threads, limits, settings, addresses, new PeerAddressLookup(resolvers));
     }
 
     PeerConnections(
@@ -67,7 +67,7 @@ public final class PeerConnections implements Peers {
             ConnectionLimits limits,
             PeerSettings settings,
             IntFunction<HostPort> addresses,
-            HostNames names) {
+            PeerAddressLookup names) {
         this(threads, limits, settings, () -> CompletableFuture.completedFuture(settings.security()), addresses, names);
     }
 
@@ -75,9 +75,9 @@ public final class PeerConnections implements Peers {
             IoThreads threads,
             ConnectionLimits limits,
             PeerSettings settings,
-            Credentials credentials,
+            PeerCredentials credentials,
             IntFunction<HostPort> addresses,
-            HostNames names) {
+            PeerAddressLookup names) {
         this.credentials = credentials;
         this.threads = threads;
         this.limits = limits;

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.client.security.ClientMechanism;
-import io.barnabas.broker.client.security.Jaas;
-import io.barnabas.broker.client.security.Mechanisms;
+import io.barnabas.broker.client.security.ClientMechanisms;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.netty.util.concurrent.DefaultEventExecutor;
@@ -42,9 +42,10 @@ final class PeerLogin implements AutoCloseable {
      * @throws SettingsException if they have none
      */
     static PeerLogin of(SecuritySettings settings, String listener, String mechanism) {
-        var jaas = Jaas.ofServer(settings, listener, mechanism);
+        var jaas = JaasLookup.ofServer(settings, listener, mechanism);
         return new PeerLogin(
-                Mechanisms.of(mechanism, settings.ofMechanism(mechanism), jaas), Mechanisms.userOf(mechanism, jaas));
+                ClientMechanisms.of(mechanism, settings.ofMechanism(mechanism), jaas),
+                ClientMechanisms.userOf(mechanism, jaas));
     }
 
     /** For a node that runs without credentials, because it may never meet another one. Each login fails. */

@@ -10,7 +10,7 @@ import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.config.TlsListener.ClientCertificates;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.network.tls.SourceTls;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import org.slf4j.Logger;
@@ -42,7 +42,7 @@ public final class PeerSecurity implements AutoCloseable {
     private final PeerLogin login;
 
     private final Role role;
-    private final Refusals refusals;
+    private final PeerRefusalLog refusals;
 
     /** What this node is to the other side. */
     private enum Role {
@@ -65,7 +65,7 @@ public final class PeerSecurity implements AutoCloseable {
         this.login = login;
         this.sourceTls = sourceTls;
         this.role = role;
-        refusals = new Refusals(listener, mechanismKey, this::principal);
+        refusals = new PeerRefusalLog(listener, mechanismKey, this::principal);
     }
 
     /**
@@ -173,7 +173,7 @@ public final class PeerSecurity implements AutoCloseable {
         return Optional.ofNullable(login);
     }
 
-    Refusals refusals() {
+    PeerRefusalLog refusals() {
         return refusals;
     }
 
@@ -188,7 +188,7 @@ public final class PeerSecurity implements AutoCloseable {
         if (material == null
                 || material.identities().isEmpty()
                 || (material.listener().serves() && material.clientCertificates() == ClientCertificates.NONE)) {
-            return Principal.ANONYMOUS.text();
+            return ClientPrincipal.ANONYMOUS.text();
         }
         var name = material.identities()
                 .get(0)

@@ -1,6 +1,6 @@
 package io.barnabas.broker.network.peer;
 
-import io.barnabas.broker.network.SocketBuffers;
+import io.barnabas.broker.network.socket.SocketBuffers;
 
 /**
  * The settings of connections to other nodes.

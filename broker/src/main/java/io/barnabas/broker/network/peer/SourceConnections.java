@@ -36,7 +36,7 @@ public final class SourceConnections implements Peers {
             IntFunction<HostPort> addresses) {
         credentials = new SourceCredentials(access);
         var ofClient = settings.inCluster(access.clusterId()).securedBy(PeerSecurity.PLAIN_CLIENT);
-        connections = new PeerConnections(threads, limits, ofClient, credentials, addresses, HostNames.SYSTEM);
+        connections = new PeerConnections(threads, limits, ofClient, credentials, addresses, PeerAddressLookup.SYSTEM);
     }
 
     @Override

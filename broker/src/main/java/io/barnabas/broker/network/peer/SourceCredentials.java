@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Reads the client file of a source and its stores before each connection, so that a new password or certificate needs
  * no restart. Any thread.
  */
-final class SourceCredentials implements Credentials, AutoCloseable {
+final class SourceCredentials implements PeerCredentials, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SourceCredentials.class);
 
     private final SourceAccess access;

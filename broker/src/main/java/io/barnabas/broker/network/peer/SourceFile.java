@@ -15,7 +15,7 @@ import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.ClientProperties;
 import io.barnabas.broker.peer.SourceAccess;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 
 /**
  * The client file that {@code mirror.source.config} names, as it was read at one time. Whoever may start a mirror
@@ -81,7 +81,7 @@ final class SourceFile {
         } catch (IOException e) {
             why = e.getMessage();
         }
-        toLog.accept(Escapes.name("The client file " + path + " (" + KEY + ") cannot be used. " + why));
+        toLog.accept(TerminalEscapes.name("The client file " + path + " (" + KEY + ") cannot be used. " + why));
         throw new SettingsException("It must be a readable text file with the line " + SERVERS + "=" + access.servers()
                 + ". The broker's log says what is wrong.");
     }

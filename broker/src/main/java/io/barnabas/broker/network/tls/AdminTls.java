@@ -25,7 +25,7 @@ import io.barnabas.broker.telemetry.Telemetry;
  * those of other listeners. Any thread.
  */
 public final class AdminTls implements AutoCloseable {
-    private final Renewal renewal;
+    private final KeyStoreRenewal renewal;
     private final TlsThreads threads;
     private volatile TlsMaterial material;
 
@@ -36,7 +36,7 @@ public final class AdminTls implements AutoCloseable {
      * @throws io.barnabas.broker.client.security.SettingsException if the settings cannot be used
      */
     public AdminTls(BrokerConfig config, Telemetry telemetry, LongSupplier nowMs) {
-        renewal = new Renewal(TlsListener.ofAdmin(config), nowMs, next -> {
+        renewal = new KeyStoreRenewal(TlsListener.ofAdmin(config), nowMs, next -> {
             material = next;
             return "the JDK's engine";
         });
@@ -57,7 +57,7 @@ public final class AdminTls implements AutoCloseable {
         renewal.reconfigure(TlsListener.ofAdmin(current));
     }
 
-    Renewal renewal() {
+    KeyStoreRenewal renewal() {
         return renewal;
     }
 

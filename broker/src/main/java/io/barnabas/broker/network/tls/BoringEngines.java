@@ -14,7 +14,7 @@ import javax.net.ssl.X509TrustManager;
 
 import io.barnabas.broker.client.security.KeyStores.Identity;
 import io.barnabas.broker.client.security.SettingsException;
-import io.barnabas.broker.config.TlsFailures;
+import io.barnabas.broker.config.ServerTlsFailures;
 import io.barnabas.broker.config.TlsMaterial;
 import io.barnabas.protocol.NativeLibraries;
 import io.netty.buffer.ByteBuf;
@@ -30,7 +30,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
 
 /** BoringSSL's TLS. The JDK still chooses the key and checks certificates and host names. */
-final class BoringEngines implements Engines {
+final class BoringEngines implements TlsEngineFactory {
     /** BoringSSL cannot turn off any of these. */
     private static final List<String> OF_TLS_1_3 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
@@ -59,9 +59,9 @@ final class BoringEngines implements Engines {
     }
 
     /** BoringSSL, unless it is missing or cannot honour the settings. */
-    static Engines orJdk(TlsMaterial material) {
+    static TlsEngineFactory orJdk(TlsMaterial material) {
         return obstacle(material)
-                .<Engines>map(why -> new JdkEngines(material, why))
+                .<TlsEngineFactory>map(why -> new JdkEngines(material, why))
                 .orElseGet(() -> of(material));
     }
 
@@ -105,7 +105,7 @@ final class BoringEngines implements Engines {
                 : key.getAlgorithm().equals("RSA");
     }
 
-    private static Engines of(TlsMaterial material) {
+    private static TlsEngineFactory of(TlsMaterial material) {
         var keys = new OpenSslCachingX509KeyManagerFactory(material.keyManagers());
         SslContext server = null;
         try {
@@ -121,7 +121,8 @@ final class BoringEngines implements Engines {
             ReferenceCountUtil.release(server);
             throw new SettingsException(
                     "BoringSSL refuses the settings of the listener " + material.listener() + ": "
-                            + TlsFailures.explain(e) + ". With ssl.provider=SunJSSE, the JDK's engine takes its place.",
+                            + ServerTlsFailures.explain(e)
+                            + ". With ssl.provider=SunJSSE, the JDK's engine takes its place.",
                     e);
         }
     }

@@ -14,7 +14,7 @@ import io.netty.handler.ssl.SslHandler;
  *
  * @param why the reason for not using BoringSSL
  */
-record JdkEngines(TlsMaterial material, String why) implements Engines {
+record JdkEngines(TlsMaterial material, String why) implements TlsEngineFactory {
     @Override
     public String name() {
         return "the JDK's engine, because " + why;

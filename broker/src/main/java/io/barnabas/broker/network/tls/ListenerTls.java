@@ -11,7 +11,7 @@ import io.netty.handler.ssl.SslHandler;
 public final class ListenerTls {
     private volatile TlsMaterial material;
     /** Null before the first stores are installed, and after the node has stopped. */
-    private Engines engines;
+    private TlsEngineFactory engines;
 
     private boolean closed;
 
@@ -49,7 +49,7 @@ public final class ListenerTls {
         return engines().client(buffers, host, port, tasks);
     }
 
-    private Engines engines() {
+    private TlsEngineFactory engines() {
         if (engines == null) {
             throw new IllegalStateException("The node has stopped");
         }

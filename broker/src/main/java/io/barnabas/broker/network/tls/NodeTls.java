@@ -18,11 +18,11 @@ public final class NodeTls implements AutoCloseable {
     public static final NodeTls NONE = new NodeTls(Map.of(), Map.of());
 
     private final Map<String, ListenerTls> listeners;
-    private final Map<String, Renewal> renewals;
+    private final Map<String, KeyStoreRenewal> renewals;
     /** Null without TLS. */
     private final TlsThreads threads;
 
-    private NodeTls(Map<String, ListenerTls> listeners, Map<String, Renewal> renewals) {
+    private NodeTls(Map<String, ListenerTls> listeners, Map<String, KeyStoreRenewal> renewals) {
         this.listeners = Map.copyOf(listeners);
         this.renewals = Map.copyOf(renewals);
         threads = renewals.isEmpty() ? null : new TlsThreads(this.renewals.values());
@@ -36,12 +36,12 @@ public final class NodeTls implements AutoCloseable {
      */
     public static NodeTls start(BrokerConfig config, Telemetry telemetry, LongSupplier nowMs) {
         var listeners = new HashMap<String, ListenerTls>();
-        var renewals = new HashMap<String, Renewal>();
+        var renewals = new HashMap<String, KeyStoreRenewal>();
         try {
             for (var listener : TlsListener.allOf(config)) {
                 var tls = new ListenerTls();
                 listeners.put(listener.name(), tls);
-                renewals.put(listener.name(), new Renewal(listener, nowMs, tls::install));
+                renewals.put(listener.name(), new KeyStoreRenewal(listener, nowMs, tls::install));
             }
         } catch (RuntimeException e) {
             listeners.values().forEach(ListenerTls::close);
@@ -79,7 +79,7 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    Optional<Renewal> renewalOf(TlsListener listener) {
+    Optional<KeyStoreRenewal> renewalOf(TlsListener listener) {
         return Optional.ofNullable(renewals.get(listener.name()));
     }
 

@@ -12,7 +12,7 @@ import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.TlsChangeCheck;
 import io.barnabas.broker.config.TlsListener;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +34,7 @@ public final class RequestedRenewals implements TlsChangeCheck {
 
     @Override
     public Optional<String> refusal(BrokerConfig next, Set<String> keys, boolean validateOnly) {
-        var askedAgain = new ArrayList<Renewal>();
+        var askedAgain = new ArrayList<KeyStoreRenewal>();
         for (var entry : settingsIn(next).entrySet()) {
             var renewal = entry.getKey();
             var listener = entry.getValue();
@@ -46,7 +46,10 @@ public final class RequestedRenewals implements TlsChangeCheck {
             try {
                 renewal.check(listener);
             } catch (SettingsException e) {
-                LOG.warn("Refusing new TLS settings for the listener {}. {}", listener, Escapes.name(e.getMessage()));
+                LOG.warn(
+                        "Refusing new TLS settings for the listener {}. {}",
+                        listener,
+                        TerminalEscapes.name(e.getMessage()));
                 return Optional.of("Invalid dynamic configuration: the listener " + listener
                         + " cannot use these TLS settings. The log of broker " + next.nodeId() + " has the reason.");
             }
@@ -56,13 +59,13 @@ public final class RequestedRenewals implements TlsChangeCheck {
         }
         if (!validateOnly) {
             // Changed settings arrive with the metadata.
-            askedAgain.forEach(Renewal::readChangedFiles);
+            askedAgain.forEach(KeyStoreRenewal::readChangedFiles);
         }
         return Optional.empty();
     }
 
-    private Map<Renewal, TlsListener> settingsIn(BrokerConfig config) {
-        var settings = new LinkedHashMap<Renewal, TlsListener>();
+    private Map<KeyStoreRenewal, TlsListener> settingsIn(BrokerConfig config) {
+        var settings = new LinkedHashMap<KeyStoreRenewal, TlsListener>();
         for (var listener : TlsListener.allOf(config)) {
             listeners.renewalOf(listener).ifPresent(renewal -> settings.put(renewal, listener));
         }

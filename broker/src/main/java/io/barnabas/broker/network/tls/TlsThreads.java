@@ -21,7 +21,7 @@ final class TlsThreads implements Executor, AutoCloseable {
     private final ScheduledThreadPoolExecutor pool;
 
     @SuppressWarnings("FutureReturnValueIgnored") // The task logs its failures, and ends with the pool.
-    TlsThreads(Collection<Renewal> renewals) {
+    TlsThreads(Collection<KeyStoreRenewal> renewals) {
         var number = new AtomicInteger();
         pool = new ScheduledThreadPoolExecutor(
                 2,
@@ -34,7 +34,7 @@ final class TlsThreads implements Executor, AutoCloseable {
         pool.scheduleWithFixedDelay(() -> renewals.forEach(TlsThreads::look), LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
     }
 
-    private static void look(Renewal renewal) {
+    private static void look(KeyStoreRenewal renewal) {
         try {
             renewal.look();
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -4,10 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.acl.Decision;
-import io.barnabas.broker.client.acl.Rule;
-import io.barnabas.broker.client.acl.Rules;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.config.SecurityProtocol;
@@ -15,8 +11,11 @@ import io.barnabas.broker.request.AclsNotLoaded;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
-import io.barnabas.metadata.image.Acl;
 import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclDecision;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclRules;
 import io.barnabas.protocol.message.ApiKey;
 
 /** Decides by the ACLs in a node's metadata, and writes the audit log. Any thread may ask. */
@@ -36,14 +35,14 @@ final class AclAuthorizer implements Authorizer {
         this.audit = audit;
         boolean allowsWithoutAcl = Boolean.parseBoolean(
                 config.text("allow.everyone.if.no.acl.found").orElse("").trim());
-        current = new Snapshot(Rules.of(superUsers(config), allowsWithoutAcl), 0);
+        current = new Snapshot(AclRules.of(superUsers(config), allowsWithoutAcl), 0);
         ofAnonymousNodes = allowsWithoutAcl && config.isController() && !config.isSingleVoter()
                 ? ifPlaintext(config, config.controllerListenerNames().get(0))
                 : null;
     }
 
     private static Set<String> superUsers(BrokerConfig config) {
-        var users = Rules.superUsers(config.text("super.users").orElse(null));
+        var users = AclRules.superUsers(config.text("super.users").orElse(null));
         for (var user : users) {
             if (!user.contains(":")) {
                 throw new ConfigException("super.users contains " + user + ", which has no type. Write User:" + user
@@ -62,8 +61,8 @@ final class AclAuthorizer implements Authorizer {
         if (change.acls().isEmpty()) {
             return;
         }
-        var removed = new ArrayList<Rule>();
-        var added = new ArrayList<Rule>();
+        var removed = new ArrayList<AclBinding>();
+        var added = new ArrayList<AclBinding>();
         for (var id : change.acls()) {
             addTo(removed, change.before().acls().byId().get(id));
             addTo(added, change.after().acls().byId().get(id));
@@ -71,16 +70,9 @@ final class AclAuthorizer implements Authorizer {
         current = new Snapshot(current.rules.changed(removed, added), current.version + 1);
     }
 
-    private static void addTo(List<Rule> rules, Acl acl) {
+    private static void addTo(List<AclBinding> rules, AclBinding acl) {
         if (acl != null) {
-            rules.add(new Rule(
-                    acl.resourceType(),
-                    acl.resourceName(),
-                    acl.patternType(),
-                    acl.principal(),
-                    acl.host(),
-                    acl.operation(),
-                    acl.permissionType()));
+            rules.add(acl);
         }
     }
 
@@ -90,7 +82,7 @@ final class AclAuthorizer implements Authorizer {
 
     @Override
     public boolean allows(
-            RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+            RequestContext context, AclOperation operation, ResourceType type, String name, boolean audited) {
         if (!canDecide(context, operation)) {
             if (audited) {
                 audit.tooEarly(context);
@@ -104,17 +96,17 @@ final class AclAuthorizer implements Authorizer {
     }
 
     @Override
-    public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
+    public boolean allowsAny(RequestContext context, AclOperation operation, ResourceType type) {
         return canDecide(context, operation) && current.allowsAny(context, operation, type);
     }
 
     /** The metadata on disk may lack an ACL that denies, or have one that was deleted while the node was down. */
-    private boolean canDecide(RequestContext context, Operation operation) {
+    private boolean canDecide(RequestContext context, AclOperation operation) {
         if (isLoaded || current.rules.isSuperUser(context.principal().text())) {
             return true;
         }
         // The controllers of a new quorum find each other with DescribeCluster.
-        boolean formsQuorum = operation == Operation.CLUSTER_ACTION || context.api() == ApiKey.DESCRIBE_CLUSTER;
+        boolean formsQuorum = operation == AclOperation.CLUSTER_ACTION || context.api() == ApiKey.DESCRIBE_CLUSTER;
         return formsQuorum && context.listenerName().equals(ofAnonymousNodes);
     }
 
@@ -124,8 +116,8 @@ final class AclAuthorizer implements Authorizer {
     }
 
     /** @param version counts the changes of the rules */
-    private record Snapshot(Rules rules, long version) implements Authorizer {
-        Decision decide(RequestContext context, Operation operation, ResourceType type, String name) {
+    private record Snapshot(AclRules rules, long version) implements Authorizer {
+        AclDecision decide(RequestContext context, AclOperation operation, ResourceType type, String name) {
             var principal = context.principal();
             var recent = context.connection().recentRights();
             var decision = recent.find(version, principal, operation, type, name);
@@ -139,12 +131,12 @@ final class AclAuthorizer implements Authorizer {
 
         @Override
         public boolean allows(
-                RequestContext context, Operation operation, ResourceType type, String name, boolean audited) {
+                RequestContext context, AclOperation operation, ResourceType type, String name, boolean audited) {
             return decide(context, operation, type, name).allows();
         }
 
         @Override
-        public boolean allowsAny(RequestContext context, Operation operation, ResourceType type) {
+        public boolean allowsAny(RequestContext context, AclOperation operation, ResourceType type) {
             return rules.allowsAny(
                     context.principal().text(), context.connection().host(), operation.code(), type.code());
         }

@@ -2,16 +2,15 @@ package io.barnabas.broker.security.acl;
 
 import java.util.concurrent.atomic.LongAdder;
 
-import io.barnabas.broker.client.access.Coded;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.acl.Decision;
-import io.barnabas.broker.client.acl.Decision.WithoutAcl;
-import io.barnabas.broker.client.acl.Rule;
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.telemetry.Telemetry;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclDecision;
+import io.barnabas.protocol.acl.AclDecision.WithoutAcl;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.protocol.pacing.LogRateLimit.Rate;
 import io.barnabas.storage.runtime.Clock;
@@ -44,10 +43,10 @@ final class AuditLog {
 
     void decided(
             RequestContext context,
-            Operation operation,
+            AclOperation operation,
             ResourceType type,
             String name,
-            Decision decision,
+            AclDecision decision,
             boolean audited) {
         if (!audited) {
             if (LOG.isTraceEnabled()) {
@@ -87,7 +86,7 @@ final class AuditLog {
     }
 
     private static String line(
-            RequestContext context, Operation operation, ResourceType type, String name, Decision decision) {
+            RequestContext context, AclOperation operation, ResourceType type, String name, AclDecision decision) {
         return "Principal = " + printable(context.principal().text())
                 + " is " + (decision.allows() ? "Allowed" : "Denied")
                 + " operation = " + operation
@@ -108,8 +107,8 @@ final class AuditLog {
         };
     }
 
-    private static String reason(ResourceType type, Decision decision) {
-        if (!(decision instanceof Rule rule)) {
+    private static String reason(ResourceType type, AclDecision decision) {
+        if (!(decision instanceof AclBinding rule)) {
             return switch ((WithoutAcl) decision) {
                 case SUPER_USER -> "SuperUser";
                 case DEFAULT_ALLOW -> "DefaultAllow";
@@ -121,13 +120,13 @@ final class AuditLog {
                 + ", patternType=" + (rule.isPrefixed() ? "PREFIXED" : "LITERAL")
                 + ", principal=" + printable(rule.principal())
                 + ", host=" + printable(rule.host())
-                + ", operation=" + Coded.find(Operation.values(), rule.operation())
+                + ", operation=" + rule.operation()
                 + ", permissionType=" + (rule.allows() ? "ALLOW" : "DENY") + "])";
     }
 
     /** A client's text must neither forge lines nor make them long. */
     private static String printable(String text) {
-        var escaped = Escapes.name(text.substring(0, Math.min(text.length(), MAX_NAME_LENGTH + 1)));
+        var escaped = TerminalEscapes.name(text.substring(0, Math.min(text.length(), MAX_NAME_LENGTH + 1)));
         return escaped.length() > MAX_NAME_LENGTH ? escaped.substring(0, MAX_NAME_LENGTH) + "..." : escaped;
     }
 }

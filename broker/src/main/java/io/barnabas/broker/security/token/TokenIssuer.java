@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.metadata.controller.TokenRules;
+import io.barnabas.metadata.controller.security.TokenRules;
 import io.barnabas.metadata.image.TokensImage;
 import io.barnabas.protocol.metadata.DelegationTokenRecord;
 import io.barnabas.storage.runtime.Clock;

@@ -1,6 +1,6 @@
 package io.barnabas.broker.security.users;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 
 /** Creates the records of SCRAM credentials. They hold two derived keys, and neither the password nor the salted one. */
@@ -8,13 +8,18 @@ public final class ScramRecords {
     private ScramRecords() {}
 
     /** A credential with a new salt and the usual number of iterations. */
-    public static UserScramCredentialRecord of(Scram scram, String user, String password) {
-        var salt = Scram.newSalt();
-        return of(scram, user, salt, Scram.MIN_ITERATIONS, scram.saltedPassword(password, salt, Scram.MIN_ITERATIONS));
+    public static UserScramCredentialRecord of(ScramAlgorithm scram, String user, String password) {
+        var salt = ScramAlgorithm.newSalt();
+        return of(
+                scram,
+                user,
+                salt,
+                ScramAlgorithm.MIN_ITERATIONS,
+                scram.saltedPassword(password, salt, ScramAlgorithm.MIN_ITERATIONS));
     }
 
     public static UserScramCredentialRecord of(
-            Scram scram, String user, byte[] salt, int iterations, byte[] saltedPassword) {
+            ScramAlgorithm scram, String user, byte[] salt, int iterations, byte[] saltedPassword) {
         return new UserScramCredentialRecord()
                 .name(user)
                 .mechanism(scram.type())

@@ -34,11 +34,12 @@ public final class LetterProducer {
     }
 
     /** Returns a stage that completes with NONE once the batch is committed, and never exceptionally. */
-    CompletionStage<ErrorCode> produce(TopicPartition to, Uuid topicId, Leadership leader, Letters.Batch batch) {
+    CompletionStage<ErrorCode> produce(
+            TopicPartition to, Uuid topicId, Leadership leader, DeadLetterRecords.Batch batch) {
         return leader.local() ? append(to, topicId, batch) : send(to, topicId, leader.leaderId(), batch);
     }
 
-    private CompletionStage<ErrorCode> append(TopicPartition to, Uuid topicId, Letters.Batch batch) {
+    private CompletionStage<ErrorCode> append(TopicPartition to, Uuid topicId, DeadLetterRecords.Batch batch) {
         var done = new CompletableFuture<ErrorCode>();
         var worker = partitions.ownerOf(to);
         var deadline = timer.schedule(COMMIT_MS, () -> done.complete(ErrorCode.REQUEST_TIMED_OUT));
@@ -61,7 +62,8 @@ public final class LetterProducer {
         return done.whenComplete((error, failure) -> deadline.cancel());
     }
 
-    private CompletionStage<ErrorCode> send(TopicPartition to, Uuid topicId, int leaderId, Letters.Batch batch) {
+    private CompletionStage<ErrorCode> send(
+            TopicPartition to, Uuid topicId, int leaderId, DeadLetterRecords.Batch batch) {
         var data =
                 new ProduceRequest.PartitionProduceData().index(to.partition()).records(RecordBytes.of(batch.bytes()));
         var request = new ProduceRequest()

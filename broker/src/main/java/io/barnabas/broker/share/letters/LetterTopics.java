@@ -2,7 +2,7 @@ package io.barnabas.broker.share.letters;
 
 import java.util.Map;
 
-import io.barnabas.broker.config.GroupSettings;
+import io.barnabas.broker.config.EffectiveGroupConfigs;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.GroupTypes;
 import io.barnabas.broker.controlplane.NodeConfig;
@@ -26,7 +26,7 @@ public final class LetterTopics {
     private final NodeConfig nodeConfig;
     private final AutoTopics autoTopics;
     private final GroupTypes types;
-    private final GroupSettings settings;
+    private final EffectiveGroupConfigs settings;
 
     /** The outcome of {@link #find}. */
     sealed interface Lookup {}
@@ -39,7 +39,11 @@ public final class LetterTopics {
     record Missing(String why, boolean mayPass) implements Lookup {}
 
     public LetterTopics(
-            Cluster cluster, NodeConfig nodeConfig, AutoTopics autoTopics, GroupTypes types, GroupSettings settings) {
+            Cluster cluster,
+            NodeConfig nodeConfig,
+            AutoTopics autoTopics,
+            GroupTypes types,
+            EffectiveGroupConfigs settings) {
         this.cluster = cluster;
         this.nodeConfig = nodeConfig;
         this.autoTopics = autoTopics;

@@ -81,7 +81,9 @@ public final class LetterWriter implements DeadLetters {
             return CompletableFuture.completedFuture(ranges.isEmpty());
         }
         var delivery = new Delivery(
-                source, partition, new Letters(source, partition.name().topic(), ranges));
+                source,
+                partition,
+                new DeadLetterRecords(source, partition.name().topic(), ranges));
         delivery.queue();
         return delivery.done;
     }
@@ -127,12 +129,12 @@ public final class LetterWriter implements DeadLetters {
 
         private final ShareKey key;
         private final Partition source;
-        private final Letters letters;
+        private final DeadLetterRecords letters;
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private long nextOffset;
         private long failingSinceMs = NOT_FAILING;
 
-        Delivery(ShareKey key, Partition source, Letters letters) {
+        Delivery(ShareKey key, Partition source, DeadLetterRecords letters) {
             this.key = key;
             this.source = source;
             this.letters = letters;
@@ -176,14 +178,14 @@ public final class LetterWriter implements DeadLetters {
                     });
         }
 
-        private Letters.Batch pack(LetterTopics.Found to) {
-            try (var originals = new Originals(source.log())) {
+        private DeadLetterRecords.Batch pack(LetterTopics.Found to) {
+            try (var originals = new OriginalRecordReader(source.log())) {
                 return letters.pack(
                         nextOffset, to.maxBytes(), clock.nowMs(), to.copies() ? originals::find : offset -> null);
             }
         }
 
-        private void written(Letters.Batch batch) {
+        private void written(DeadLetterRecords.Batch batch) {
             counts.written(key.groupId(), batch.count());
             nextOffset = batch.nextOffset();
             failingSinceMs = NOT_FAILING;

@@ -46,8 +46,8 @@ final class LogPiece implements AutoCloseable {
     }
 
     /** The whole batches before an offset. Offsets with nothing to deliver do not count for the distance to it. */
-    List<Batch> batches(long upToOffset) throws IOException {
-        var batches = new ArrayList<Batch>();
+    List<LocatedBatch> batches(long upToOffset) throws IOException {
+        var batches = new ArrayList<LocatedBatch>();
         if (range == null) {
             return batches;
         }
@@ -56,7 +56,7 @@ final class LogPiece implements AutoCloseable {
             long next = offset;
             long passed = 0;
             while (next - passed < upToOffset && headers.next() && headers.lastOffset() >= next) {
-                var batch = new Batch(
+                var batch = new LocatedBatch(
                         headers.baseOffset(),
                         headers.lastOffset(),
                         isAborted(headers),
@@ -108,6 +108,6 @@ final class LogPiece implements AutoCloseable {
 
     @Override
     public void close() {
-        Delivery.drop(read.records());
+        DeliveredRecords.drop(read.records());
     }
 }

@@ -9,7 +9,7 @@ import io.barnabas.storage.runtime.HeapShare;
 import io.barnabas.storage.runtime.StatePool;
 
 /**
- * Counts the ranges of one {@link Window} in a pool of the broker. A member can split a window at each offset, and
+ * Counts the ranges of one {@link InFlightRecords} in a pool of the broker. A member can split a window at each offset, and
  * renewals do so without a write that the share coordinator could refuse. Used on the partition's worker.
  */
 public final class RangeRoom {
@@ -36,8 +36,8 @@ public final class RangeRoom {
         return new StatePool(kind, () -> 2 * HeapShare.SHARE_RANGES.bytes(), () -> 1, nanoTime);
     }
 
-    /** Whether there is room for acknowledgements that have passed {@link Window#check}. */
-    Outcome check(Window window, List<Acknowledgement> acknowledgements) {
+    /** Whether there is room for acknowledgements that have passed {@link InFlightRecords#check}. */
+    Outcome check(InFlightRecords window, List<AcknowledgedRange> acknowledgements) {
         long growth = bytesOf(window.rangeCount() + window.splitsBy(acknowledgements)) - heldBytes;
         return growth <= 0 || pool.admits(owner, growth, false)
                 ? Outcome.DONE

@@ -7,7 +7,7 @@ import io.barnabas.broker.telemetry.Telemetry;
 
 /** The counters of all share partitions of a broker. Any thread. */
 final class ShareCounts {
-    /** By the type of the acknowledgement, from {@link Acknowledgement#ACCEPT} on. */
+    /** By the type of the acknowledgement, from {@link AcknowledgedRange#ACCEPT} on. */
     private final List<LongAdder> acknowledged;
 
     private final LongAdder expired;
@@ -29,11 +29,11 @@ final class ShareCounts {
                 "barnabas_share_partition_load_milliseconds_total", "How long share partitions took to load");
     }
 
-    void acknowledged(List<Acknowledgement> acknowledgements, long startOffset) {
+    void acknowledged(List<AcknowledgedRange> acknowledgements, long startOffset) {
         for (var one : acknowledgements) {
-            if (one.type() != Acknowledgement.GAP && one.lastOffset() >= startOffset) {
+            if (one.type() != AcknowledgedRange.GAP && one.lastOffset() >= startOffset) {
                 long records = one.lastOffset() - Math.max(startOffset, one.firstOffset()) + 1;
-                acknowledged.get(one.type() - Acknowledgement.ACCEPT).add(records);
+                acknowledged.get(one.type() - AcknowledgedRange.ACCEPT).add(records);
             }
         }
     }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One partition as one share group sees it, while this broker leads it. Any thread may call the public methods; they
- * post to the partition's worker, which owns the {@link Window}. After each change the worker publishes the next free
+ * post to the partition's worker, which owns the {@link InFlightRecords}. After each change the worker publishes the next free
  * offset, so that a fetch passes over partitions without records on its own thread.
  */
 public final class SharePartition {
@@ -42,7 +42,7 @@ public final class SharePartition {
     private int sessions;
 
     private volatile ShareRules rules;
-    private volatile long nextOffset = Window.NEVER;
+    private volatile long nextOffset = InFlightRecords.NEVER;
     private volatile boolean isReady;
     private volatile ShareSnapshot snapshot;
 
@@ -54,14 +54,14 @@ public final class SharePartition {
     private Waiters.Ticket ticket;
     private int leaderEpoch;
     private long loadBeganMs;
-    private Window window;
+    private InFlightRecords window;
     private StateWriter writer;
     private Timer.Deadline alarm;
-    private long alarmMs = Window.NEVER;
-    private long retryMs = Window.NEVER;
+    private long alarmMs = InFlightRecords.NEVER;
+    private long retryMs = InFlightRecords.NEVER;
 
     /** The claims that wait while records are brought into the page cache. */
-    private List<Claim> cold = List.of();
+    private List<ShareFetchClaim> cold = List.of();
 
     SharePartition(ShareKey key, Partition partition, Surroundings surroundings) {
         this.key = key;
@@ -87,13 +87,13 @@ public final class SharePartition {
 
     /** Whether a {@link #claim} is worth its while. */
     public boolean mayHaveRecords() {
-        return nextOffset < Deliveries.limit(partition.log().view(), rules) && unverified.get() == 0;
+        return nextOffset < ShareLogReader.limit(partition.log().view(), rules) && unverified.get() == 0;
     }
 
     /** Estimates how many bytes could be acquired, from the mean size of the log's records. */
     public long availableBytes() {
         var view = partition.log().view();
-        double offsets = Math.max(0, Deliveries.limit(view, rules) - nextOffset);
+        double offsets = Math.max(0, ShareLogReader.limit(view, rules) - nextOffset);
         long stored = Math.max(1, view.logEndOffset() - view.segment(0).baseOffset());
         return (long) (offsets * view.sizeBytes() / stored);
     }
@@ -121,7 +121,7 @@ public final class SharePartition {
     }
 
     /** Acquires records, once it is certain that no later leader had finished them when the request came. */
-    public void claim(Claim claim) {
+    public void claim(ShareFetchClaim claim) {
         partition.worker().execute(() -> {
             if (leads() && window != null && partition.leadership().isReplicated() && !writer.holdsLease(nowMs())) {
                 writer.afterNextWrite(outcome -> serveAfterWrite(claim, outcome.error()));
@@ -132,17 +132,20 @@ public final class SharePartition {
         });
     }
 
-    private void serveAfterWrite(Claim claim, ErrorCode error) {
+    private void serveAfterWrite(ShareFetchClaim claim, ErrorCode error) {
         if (error == ErrorCode.NONE) {
             serve(claim, 0, 0);
         } else {
             // Clients give up at the coordinator's errors, but try again after this one.
-            claim.deliver(ending == null ? Delivery.failed(ErrorCode.NOT_LEADER_OR_FOLLOWER) : Delivery.NOTHING);
+            claim.deliver(
+                    ending == null
+                            ? DeliveredRecords.failed(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+                            : DeliveredRecords.NOTHING);
         }
     }
 
     /** Takes back records that were acquired but not sent. */
-    public void giveBack(String memberId, List<Acquired> acquired) {
+    public void giveBack(String memberId, List<AcquiredRange> acquired) {
         post(() -> window.unlock(memberId, acquired));
     }
 
@@ -156,7 +159,7 @@ public final class SharePartition {
      *
      * @param answer called once, on the worker; without an error only after the commit
      */
-    public void acknowledge(String memberId, List<Acknowledgement> acknowledgements, Consumer<Outcome> answer) {
+    public void acknowledge(String memberId, List<AcknowledgedRange> acknowledgements, Consumer<Outcome> answer) {
         partition.worker().execute(() -> {
             if (!leads() || window == null) {
                 answer.accept(ending == null ? NOT_LOADED : NOT_LEADER);
@@ -308,7 +311,7 @@ public final class SharePartition {
     }
 
     private void begin(ShareStates.State stored, long start) {
-        window = new Window(stored.startOffset(), start, stored.batches(), rules);
+        window = new InFlightRecords(stored.startOffset(), start, stored.batches(), rules);
         writer = new StateWriter(key, stored.stateEpoch(), window, surroundings, partition.worker(), this::written);
         surroundings.counts().loaded(nowMs() - loadBeganMs);
         settle();
@@ -316,7 +319,7 @@ public final class SharePartition {
 
     private void written(ErrorCode error) {
         switch (error) {
-            case NONE -> retryMs = Window.NEVER;
+            case NONE -> retryMs = InFlightRecords.NEVER;
             case FENCED_STATE_EPOCH -> unload(ErrorCode.NONE);
             case FENCED_LEADER_EPOCH, UNKNOWN_TOPIC_OR_PARTITION, INVALID_REQUEST ->
                 unload(StateWriter.forClient(error));
@@ -356,8 +359,8 @@ public final class SharePartition {
     }
 
     /** Serves a claim. The records between the two offsets have just been brought into the page cache. */
-    private void serve(Claim claim, long warmFrom, long warmTo) {
-        var delivery = Delivery.NOTHING;
+    private void serve(ShareFetchClaim claim, long warmFrom, long warmTo) {
+        var delivery = DeliveredRecords.NOTHING;
         try {
             if (leads() && window != null && !claim.isAbandoned()) {
                 var now = rules;
@@ -368,24 +371,24 @@ public final class SharePartition {
                                 .pageCache()
                                 .expectsHit(view, offset, partition.clock().nanoTime())
                         || (offset >= warmFrom && offset < warmTo);
-                if (offset < Deliveries.limit(view, now)) {
+                if (offset < ShareLogReader.limit(view, now)) {
                     if (!isWarm) {
                         awaitDisk(claim, offset);
                         return;
                     }
-                    delivery = Deliveries.acquire(partition, window, claim.demand(), now, nowMs());
+                    delivery = ShareLogReader.acquire(partition, window, claim.demand(), now, nowMs());
                 }
                 settle();
             }
         } catch (RuntimeException e) {
             LOG.error("A fetch from the share partition {} failed unexpectedly", key, e);
-            Delivery.drop(delivery.records());
-            delivery = Delivery.failed(ErrorCode.UNKNOWN_SERVER_ERROR);
+            DeliveredRecords.drop(delivery.records());
+            delivery = DeliveredRecords.failed(ErrorCode.UNKNOWN_SERVER_ERROR);
         }
         claim.deliver(delivery);
     }
 
-    private void awaitDisk(Claim claim, long offset) {
+    private void awaitDisk(ShareFetchClaim claim, long offset) {
         if (cold.isEmpty()) {
             surroundings.disks().threads(partition.log().directory()).execute(() -> warm(offset));
             cold = new ArrayList<>();
@@ -395,13 +398,13 @@ public final class SharePartition {
 
     /** Runs on a thread that may wait for the disk. */
     private void warm(long offset) {
-        Consumer<Claim> next;
+        Consumer<ShareFetchClaim> next;
         try {
-            long upTo = Deliveries.warm(partition, offset, surroundings.disks());
+            long upTo = ShareLogReader.warm(partition, offset, surroundings.disks());
             next = claim -> serve(claim, offset, upTo);
         } catch (IOException | RuntimeException e) {
             LOG.debug("Offset {} of {} cannot be read", offset, partition, e);
-            next = claim -> claim.deliver(Delivery.failed(Deliveries.errorOf(e)));
+            next = claim -> claim.deliver(DeliveredRecords.failed(ShareLogReader.errorOf(e)));
         }
         var step = next;
         partition.worker().execute(() -> {
@@ -419,9 +422,9 @@ public final class SharePartition {
         var now = rules;
         long nowMs = nowMs();
         window.startAtLeastAt(partition.log().view().logStartOffset());
-        writer.write(leaderEpoch, now, retryMs != Window.NEVER, nowMs);
+        writer.write(leaderEpoch, now, retryMs != InFlightRecords.NEVER, nowMs);
         long dueMs = Math.min(window.nextDeadlineMs(), retryMs);
-        if (dueMs == Window.NEVER && !writer.isWriting() && unloadsUnused()) {
+        if (dueMs == InFlightRecords.NEVER && !writer.isWriting() && unloadsUnused()) {
             return;
         }
         ringAt(dueMs);
@@ -459,14 +462,14 @@ public final class SharePartition {
         if (dueMs != alarmMs || !leads()) {
             return;
         }
-        alarmMs = Window.NEVER;
+        alarmMs = InFlightRecords.NEVER;
         readRules();
         if (window == null) {
             load();
             return;
         }
         if (retryMs <= nowMs()) {
-            retryMs = Window.NEVER;
+            retryMs = InFlightRecords.NEVER;
         }
         surroundings.counts().expired(window.expire(rules, nowMs()));
         settle();
@@ -491,7 +494,7 @@ public final class SharePartition {
     }
 
     private void cleanUp() {
-        nextOffset = Window.NEVER;
+        nextOffset = InFlightRecords.NEVER;
         surroundings.loaded().remove(key, this);
         room.hold(0);
         ticket.cancel();

@@ -30,7 +30,7 @@ public final class SharePartitions {
             DeadLetters letters,
             Function<String, ShareRules> rules,
             Supplier<CompletionStage<Void>> catchUp,
-            Disks disks,
+            ShareDiskThreads disks,
             Timer timer,
             ShareCounts counts,
             StatePool ranges,
@@ -48,7 +48,7 @@ public final class SharePartitions {
             DeadLetters letters,
             Function<String, ShareRules> rules,
             Supplier<CompletionStage<Void>> catchUp,
-            Disks disks,
+            ShareDiskThreads disks,
             Timer timer,
             Telemetry telemetry,
             StatePool ranges) {

@@ -16,7 +16,7 @@ final class StartOffsets {
     private StartOffsets() {}
 
     /** Where a group begins in a partition that is new to it. Any thread; never blocks. */
-    static CompletionStage<Long> choose(Partition partition, String reset, Disks disks) {
+    static CompletionStage<Long> choose(Partition partition, String reset, ShareDiskThreads disks) {
         var log = partition.log();
         var view = log.view();
         var rule = reset.trim().toLowerCase(Locale.ROOT);

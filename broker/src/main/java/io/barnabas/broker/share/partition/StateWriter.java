@@ -11,7 +11,7 @@ import io.barnabas.broker.share.state.ShareStates.Outcome;
 import io.barnabas.protocol.ErrorCode;
 
 /**
- * Stores the changes of one {@link Window} and writes its dead letters, one write of each kind at a time.
+ * Stores the changes of one {@link InFlightRecords} and writes its dead letters, one write of each kind at a time.
  * Acknowledgements that arrive meanwhile share the next write. Used on the partition's worker.
  */
 final class StateWriter {
@@ -25,7 +25,7 @@ final class StateWriter {
 
     private final ShareKey key;
     private final int stateEpoch;
-    private final Window window;
+    private final InFlightRecords window;
     private final Surroundings surroundings;
     private final Executor worker;
     private final Consumer<ErrorCode> whenWritten;
@@ -42,7 +42,7 @@ final class StateWriter {
     StateWriter(
             ShareKey key,
             int stateEpoch,
-            Window window,
+            InFlightRecords window,
             Surroundings surroundings,
             Executor worker,
             Consumer<ErrorCode> whenWritten) {

@@ -15,8 +15,8 @@ import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Effect;
 import io.barnabas.broker.coordinator.Moment;
-import io.barnabas.broker.coordinator.share.Pruning;
 import io.barnabas.broker.coordinator.share.ShareKey;
+import io.barnabas.broker.coordinator.share.ShareLogPruning;
 import io.barnabas.broker.coordinator.share.ShareShard;
 import io.barnabas.broker.coordinator.share.ShareStateRecords;
 import io.barnabas.broker.coordinator.share.StateAnswer;
@@ -204,7 +204,7 @@ public final class ShareCoordinator {
     private final class Pruner implements ShardHost.Listener<ShareShard> {
         @Override
         public void onEffect(int number, Effect effect, Moment decided) {
-            if (effect instanceof Pruning.Before before) {
+            if (effect instanceof ShareLogPruning.Before before) {
                 var partition = partition(number);
                 readers.execute(() -> flushAndPrune(partition, before.offset()));
                 return;

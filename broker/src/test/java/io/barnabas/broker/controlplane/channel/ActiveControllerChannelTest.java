@@ -10,8 +10,8 @@ import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.PeerException;
 import io.barnabas.broker.peer.Peers;
 import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
-import io.barnabas.broker.request.Principal;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ApiException;
@@ -133,7 +133,7 @@ class ActiveControllerChannelTest {
         leader = 2;
         var answer = createTopicsForAClient();
         var first = sent.poll();
-        assertEquals(Principal.ANONYMOUS.text(), first.request().principal());
+        assertEquals(ClientPrincipal.ANONYMOUS.text(), first.request().principal());
         first.answer().completeExceptionally(new PeerException("refused", false));
         leader = 3;
         runTasks();

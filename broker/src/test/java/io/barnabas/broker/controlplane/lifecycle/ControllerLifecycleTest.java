@@ -11,7 +11,7 @@ import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.controlplane.channel.ControllerChannel.Answer;
 import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
-import io.barnabas.metadata.controller.MirrorSupport;
+import io.barnabas.metadata.controller.mirror.MirrorSupport;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-import io.barnabas.metadata.controller.PartitionHeap;
+import io.barnabas.metadata.controller.limits.PartitionHeap;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.PartitionRecord;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.testing.ScramLogin;
 import io.barnabas.metadata.image.MetadataChange;
@@ -69,6 +69,6 @@ class QuorumUsersTest {
     }
 
     private static UserScramCredentialRecord password(String text) {
-        return new ScramLogin(Scram.SHA_256, "alice", text).record(new byte[1], Scram.MIN_ITERATIONS);
+        return new ScramLogin(ScramAlgorithm.SHA_256, "alice", text).record(new byte[1], ScramAlgorithm.MIN_ITERATIONS);
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.coordinator.Decision;
 import io.barnabas.broker.coordinator.Moment;
-import io.barnabas.broker.coordinator.group.consumer.ConsumerProtocol;
+import io.barnabas.broker.coordinator.group.consumer.ConsumerGroupProtocol;
 import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.coordinator.group.topics.TopicFacts;
 import io.barnabas.broker.coordinator.group.topics.Topics;
@@ -48,7 +48,7 @@ public record FakeTopics(Map<String, TopicFacts> byName, long version, long crea
                             .filter(wanted.caller().seesTopic())
                             .collect(Collectors.toSet()));
         }
-        return shard.protocol(ConsumerProtocol.class).resolve(now, wanted, matches);
+        return shard.protocol(ConsumerGroupProtocol.class).resolve(now, wanted, matches);
     }
 
     FakeTopics with(String name, int partitions) {

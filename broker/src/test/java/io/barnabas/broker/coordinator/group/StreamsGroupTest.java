@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
-import io.barnabas.broker.coordinator.group.streams.topology.Status;
+import io.barnabas.broker.coordinator.group.streams.topology.HeartbeatStatus;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentKey;
 import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue;
@@ -300,7 +300,7 @@ class StreamsGroupTest {
         assertEquals(0, driver.hear(stay("a", 3).taskOffsets(state(0, 1))).errorCode());
         driver.standbys = 1;
         assertEquals(
-                Status.ASSIGNMENT_DELAYED.code(),
+                HeartbeatStatus.ASSIGNMENT_DELAYED.code(),
                 driver.hear(stay("a", 3)).status().get(0).statusCode());
         driver.freeBytes = Long.MAX_VALUE;
         assertEquals(List.of(2, 3), partitions(driver.hear(stay("a", 3)).standbyTasks()));

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
+import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
 import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -33,8 +33,8 @@ class StreamsReconciliationTest {
         final String id;
         final String process;
         final String instanceId;
-        final Map<Integer, Role> runs = new TreeMap<>();
-        Map<Integer, Role> told = Map.of();
+        final Map<Integer, TaskRole> runs = new TreeMap<>();
+        Map<Integer, TaskRole> told = Map.of();
         int epoch;
         boolean reports = true;
 
@@ -44,7 +44,7 @@ class StreamsReconciliationTest {
             this.instanceId = instanceId;
         }
 
-        List<Integer> running(Role role) {
+        List<Integer> running(TaskRole role) {
             return runs.keySet().stream().filter(task -> runs.get(task) == role).toList();
         }
 
@@ -84,12 +84,12 @@ class StreamsReconciliationTest {
                         .distinct()
                         .count();
                 assertEquals("Stable", driver.describe().groupState(), where);
-                assertEquals(PARTITIONS, running(Role.ACTIVE), where);
-                assertEquals(PARTITIONS * Math.min(driver.standbys, processes - 1), running(Role.STANDBY), where);
+                assertEquals(PARTITIONS, running(TaskRole.ACTIVE), where);
+                assertEquals(PARTITIONS * Math.min(driver.standbys, processes - 1), running(TaskRole.STANDBY), where);
             }
         }
 
-        private long running(Role role) {
+        private long running(TaskRole role) {
             return clients.stream()
                     .mapToLong(client -> client.running(role).size())
                     .sum();
@@ -136,7 +136,7 @@ class StreamsReconciliationTest {
                 request = StreamsDriver.join(client.id).processId(client.process);
             } else if (client.reports) {
                 request = StreamsDriver.owning(
-                        client.id, client.epoch, client.running(Role.ACTIVE), client.running(Role.STANDBY));
+                        client.id, client.epoch, client.running(TaskRole.ACTIVE), client.running(TaskRole.STANDBY));
             }
             var response = driver.hear(request.instanceId(client.instanceId));
             client.reports = losesResponse;
@@ -148,13 +148,13 @@ class StreamsReconciliationTest {
             }
             client.epoch = response.memberEpoch();
             if (response.activeTasks() != null) {
-                var told = new TreeMap<Integer, Role>();
-                StreamsDriver.partitions(response.standbyTasks()).forEach(task -> told.put(task, Role.STANDBY));
-                StreamsDriver.partitions(response.activeTasks()).forEach(task -> told.put(task, Role.ACTIVE));
+                var told = new TreeMap<Integer, TaskRole>();
+                StreamsDriver.partitions(response.standbyTasks()).forEach(task -> told.put(task, TaskRole.STANDBY));
+                StreamsDriver.partitions(response.activeTasks()).forEach(task -> told.put(task, TaskRole.ACTIVE));
                 client.told = told;
                 var before = Map.copyOf(client.runs);
-                told.forEach(
-                        (task, role) -> client.runs.merge(task, role, (was, now) -> was == Role.ACTIVE ? was : now));
+                told.forEach((task, role) ->
+                        client.runs.merge(task, role, (was, now) -> was == TaskRole.ACTIVE ? was : now));
                 client.reports = !client.runs.equals(before);
             }
         }
@@ -171,7 +171,7 @@ class StreamsReconciliationTest {
             var inProcess = new HashSet<String>();
             for (var client : clients) {
                 client.runs.forEach((task, role) -> {
-                    assertTrue(role != Role.ACTIVE || active.add(task), where + ": two members run " + task);
+                    assertTrue(role != TaskRole.ACTIVE || active.add(task), where + ": two members run " + task);
                     assertTrue(inProcess.add(client.process + " " + task), where + ": a process has twice " + task);
                 });
             }

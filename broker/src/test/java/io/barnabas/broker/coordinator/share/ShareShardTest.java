@@ -85,10 +85,10 @@ class ShareShardTest {
     /** Lets the interval pass, and does what the host does. */
     private void passTime() {
         nowMs += PRUNE_MS;
-        if (shard.tick(now()).effects().contains(new Pruning.Due())) {
+        if (shard.tick(now()).effects().contains(new ShareLogPruning.Due())) {
             var decision = shard.snapshotAll(now(), log.size());
             log.addAll(decision.records());
-            logStart = (int) ((Pruning.Before) decision.effects().get(0)).offset();
+            logStart = (int) ((ShareLogPruning.Before) decision.effects().get(0)).offset();
         }
     }
 

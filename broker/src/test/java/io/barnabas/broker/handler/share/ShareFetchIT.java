@@ -69,9 +69,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static io.barnabas.broker.handler.share.ShareMember.FOR_EVER_MS;
 import static io.barnabas.broker.handler.share.ShareMember.acknowledging;
 import static io.barnabas.broker.handler.share.ShareMember.acquired;
-import static io.barnabas.broker.share.partition.Acknowledgement.ACCEPT;
-import static io.barnabas.broker.share.partition.Acknowledgement.GAP;
-import static io.barnabas.broker.share.partition.Acknowledgement.RELEASE;
+import static io.barnabas.broker.share.partition.AcknowledgedRange.ACCEPT;
+import static io.barnabas.broker.share.partition.AcknowledgedRange.GAP;
+import static io.barnabas.broker.share.partition.AcknowledgedRange.RELEASE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -18,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;
-import io.barnabas.broker.network.PeerSockets;
+import io.barnabas.broker.network.socket.PeerSockets;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
@@ -113,7 +113,7 @@ class PeerAddressesIT {
                 new ConnectionLimits(Integer.MAX_VALUE, System::nanoTime),
                 settings(),
                 id -> new HostPort("node" + id, ours.broker().port(listener)),
-                HostNames.SYSTEM.using(this::lookUp));
+                PeerAddressLookup.SYSTEM.using(this::lookUp));
     }
 
     private InetAddress[] lookUp(String host) throws UnknownHostException {
@@ -241,8 +241,8 @@ class PeerAddressesIT {
     void theSystemClosesASilentConnectionWithinTenSeconds() throws Exception {
         assumeTrue(Epoll.isAvailable());
         var loop = threads.group().next();
-        var dialer = new Dialer(threads, loop, settings(), 1, new HostPort(OURS, ours.port()), channel -> {});
-        loop.execute(() -> dialer.start(HostNames.SYSTEM, null));
+        var dialer = new PeerDialer(threads, loop, settings(), 1, new HostPort(OURS, ours.port()), channel -> {});
+        loop.execute(() -> dialer.start(PeerAddressLookup.SYSTEM, null));
         var socket = dialer.connected.get().channel().config();
 
         assertEquals(

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.SecurityProtocol;
@@ -72,7 +72,7 @@ class RefusedNodeIT {
         var settings = common();
         settings.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,OPEN://127.0.0.1:0");
         settings.put("listener.name.controller.ssl.client.auth", "required");
-        settings.put(JAAS, Jaas.PLAIN_MODULE + " required user_node=\"secret\" user_nobody=\"secret\";");
+        settings.put(JAAS, JaasLookup.PLAIN_MODULE + " required user_node=\"secret\" user_nobody=\"secret\";");
         settings.put("listener.name.open.plain.sasl.jaas.config", settings.get(JAAS));
         settings.put("connections.max.reauth.ms", Integer.toString(SESSION_MS));
         settings.put("connection.failed.authentication.delay.ms", "0");
@@ -96,7 +96,8 @@ class RefusedNodeIT {
     }
 
     private static Map<String, String> login(String user, String password) {
-        return Map.of(JAAS, Jaas.PLAIN_MODULE + " required username=\"" + user + "\" password=\"" + password + "\";");
+        return Map.of(
+                JAAS, JaasLookup.PLAIN_MODULE + " required username=\"" + user + "\" password=\"" + password + "\";");
     }
 
     private static HostPort address(String listener) {
@@ -238,7 +239,7 @@ class RefusedNodeIT {
     @Test
     void aNodeThatDoesNotLogInLearnsThatItMust() {
         var plaintext = Map.of("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
-        try (var log = CapturedLog.of(Refusals.class.getName());
+        try (var log = CapturedLog.of(PeerRefusalLog.class.getName());
                 var links = new Links(plaintext, address("OPEN"))) {
             Wait.until(() -> links.failure(Lane.CONTROL, new DescribeClusterRequest())
                     .getMessage()
@@ -249,7 +250,7 @@ class RefusedNodeIT {
 
     @Test
     void aBrokerWithoutCredentialsForTheControllersDoesNotStart() {
-        var without = Map.of(JAAS, Jaas.PLAIN_MODULE + " required;");
+        var without = Map.of(JAAS, JaasLookup.PLAIN_MODULE + " required;");
         var why =
                 assertThrows(SettingsException.class, () -> new Links(without)).getMessage();
         assertTrue(why.contains("listener CONTROLLER") && why.contains("have no username"), why);

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
-import io.barnabas.broker.client.Deadline;
-import io.barnabas.broker.client.security.Jaas;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.WaitDeadline;
+import io.barnabas.broker.client.security.JaasLookup;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.security.users.ScramRecords;
 import io.barnabas.broker.testing.CapturedLog;
@@ -91,9 +91,9 @@ class SecuredClusterIT {
         try (var admin = Admin.create(operator);
                 var load = load(admin, operator, 3);
                 var controller = CapturedLog.of(Controller.class.getName());
-                var refusals = CapturedLog.of(Refusals.class.getName())) {
+                var refusals = CapturedLog.of(PeerRefusalLog.class.getName())) {
             long epoch = admin.describeMetadataQuorum().quorumInfo().get().leaderEpoch();
-            var twoSessions = Deadline.in(2 * SESSION_MS);
+            var twoSessions = WaitDeadline.in(2 * SESSION_MS);
             while (!twoSessions.hasPassed()) {
                 load.awaitProgress();
             }
@@ -159,7 +159,7 @@ class SecuredClusterIT {
         nodes.startAll();
         try (var admin = Admin.create(operator);
                 var load = load(admin, operator, 2);
-                var refusals = CapturedLog.of(Refusals.class.getName())) {
+                var refusals = CapturedLog.of(PeerRefusalLog.class.getName())) {
             replace("ssl.keystore.location", next.node("CN=node").keys(Format.PEM));
             load.awaitProgress();
             replace("ssl.truststore.location", next.trust(Format.PEM));
@@ -212,7 +212,8 @@ class SecuredClusterIT {
                 "super.users", "User:node;User:next;User:operator"));
         logInAs("node");
         var users = List.of(
-                ScramRecords.of(Scram.SHA_512, "node", "node"), ScramRecords.of(Scram.SHA_512, "operator", "operator"));
+                ScramRecords.of(ScramAlgorithm.SHA_512, "node", "node"),
+                ScramRecords.of(ScramAlgorithm.SHA_512, "operator", "operator"));
         for (int id : nodes.ids()) {
             InitialUsers.write(nodes.config(id), users);
         }
@@ -225,7 +226,7 @@ class SecuredClusterIT {
     }
 
     private static String jaas(String user) {
-        return Jaas.SCRAM_MODULE + " required username=\"" + user + "\" password=\"" + user + "\";";
+        return JaasLookup.SCRAM_MODULE + " required username=\"" + user + "\" password=\"" + user + "\";";
     }
 
     private Map<String, Object> scramClient() {

@@ -14,9 +14,9 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.WaitDeadline;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;
 import io.barnabas.broker.peer.Lane;
@@ -90,14 +90,14 @@ class SourceConnectionsIT {
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,SASL_SSL:SASL_SSL,SASL_PLAINTEXT:SASL_PLAINTEXT");
         settings.put("listener.name.ssl.ssl.client.auth", "required");
         settings.put("listener.name.sasl_ssl.sasl.enabled.mechanisms", SCRAM);
-        settings.put("listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config", Jaas.SCRAM_MODULE + " required;");
+        settings.put("listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;");
         settings.put("listener.name.sasl_plaintext.sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER");
         settings.put(
                 "listener.name.sasl_plaintext.plain.sasl.jaas.config",
-                Jaas.PLAIN_MODULE + " required user_ann=\"" + SECRET + "\";");
+                JaasLookup.PLAIN_MODULE + " required user_ann=\"" + SECRET + "\";");
         settings.put(
                 "listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config",
-                Jaas.OAUTH_MODULE + " required unsecuredLoginStringClaim_sub=\"source\";");
+                JaasLookup.OAUTH_MODULE + " required unsecuredLoginStringClaim_sub=\"source\";");
         settings.put("connections.max.reauth.ms", Integer.toString(SESSION_MS));
         adminPort = FreePorts.take(1).get(0);
         settings.put("admin.listeners", "127.0.0.1:" + adminPort);
@@ -159,7 +159,7 @@ class SourceConnectionsIT {
 
     @Test
     void aTokenOpensTheSource() throws Exception {
-        var jaas = Jaas.OAUTH_MODULE + " required unsecuredLoginStringClaim_sub=\"ann\";";
+        var jaas = JaasLookup.OAUTH_MODULE + " required unsecuredLoginStringClaim_sub=\"ann\";";
         write("SASL_PLAINTEXT", Map.of("sasl.mechanism", "OAUTHBEARER", "sasl.jaas.config", jaas));
         connect("SASL_PLAINTEXT");
         assertReached();
@@ -174,7 +174,7 @@ class SourceConnectionsIT {
         Files.delete(file);
         for (int session = 0; session < 2; session++) {
             // A request near the end of a session could arrive after it, and the source would close the connection.
-            Wait.until(Deadline.in(SESSION_MS)::hasPassed);
+            Wait.until(WaitDeadline.in(SESSION_MS)::hasPassed);
             ask(BOOTSTRAP);
         }
     }
@@ -186,7 +186,7 @@ class SourceConnectionsIT {
         connect("SASL_PLAINTEXT");
         double before = reauthentications();
         ask(BOOTSTRAP);
-        Wait.until(Deadline.in(SESSION_MS * 4 / 5)::hasPassed);
+        Wait.until(WaitDeadline.in(SESSION_MS * 4 / 5)::hasPassed);
         ask(BOOTSTRAP);
         assertTrue(reauthentications() > before);
     }
@@ -335,7 +335,7 @@ class SourceConnectionsIT {
     }
 
     private static Map<String, String> plain(String password) {
-        var jaas = Jaas.PLAIN_MODULE + " required username=\"ann\" password=\"" + password + "\";";
+        var jaas = JaasLookup.PLAIN_MODULE + " required username=\"ann\" password=\"" + password + "\";";
         return Map.of("sasl.mechanism", "PLAIN", "sasl.jaas.config", jaas);
     }
 
@@ -344,7 +344,7 @@ class SourceConnectionsIT {
         settings.put("sasl.mechanism", SCRAM);
         settings.put(
                 "sasl.jaas.config",
-                Jaas.SCRAM_MODULE + " required username=\"" + user + "\" password=\"" + password + "\";");
+                JaasLookup.SCRAM_MODULE + " required username=\"" + user + "\" password=\"" + password + "\";");
         return settings;
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-import io.barnabas.broker.config.TlsFailures;
+import io.barnabas.broker.config.ServerTlsFailures;
 import io.barnabas.broker.network.tls.TlsServer.Engine;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.RawClient;
@@ -388,7 +388,7 @@ class HandshakesIT {
         assertTrue(handler.handshakeFuture().await(1, TimeUnit.MINUTES));
         channel.close().await();
         var failure = handler.handshakeFuture().cause();
-        return failure == null ? null : TlsFailures.explain(failure);
+        return failure == null ? null : ServerTlsFailures.explain(failure);
     }
 
     /** The JUnit extension has a Netty of its own, beside that of the project under test. */

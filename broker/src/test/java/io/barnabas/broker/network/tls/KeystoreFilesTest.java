@@ -145,7 +145,7 @@ class KeystoreFilesTest {
         var keys = authority.keys(
                 Format.JKS, List.of(entry("broker", authority.expired("CN=first")), entry("localhost", node)));
         try (var log = CapturedLog.of("io.barnabas.broker.network.tls")) {
-            new Renewal(listener(keys, Map.of()), System::currentTimeMillis, material -> "some engine").look();
+            new KeyStoreRenewal(listener(keys, Map.of()), System::currentTimeMillis, material -> "some engine").look();
             assertEquals(
                     1,
                     log.lines("Clients get CN=node (alias localhost), and never CN=first (alias broker).")

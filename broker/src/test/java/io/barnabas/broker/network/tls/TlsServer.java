@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.network.ConnectionLimits;
-import io.barnabas.broker.network.Guards;
 import io.barnabas.broker.network.IoThreads;
+import io.barnabas.broker.network.ListenerGuards;
 import io.barnabas.broker.network.NetworkServer;
 import io.barnabas.broker.network.NetworkSettings;
-import io.barnabas.broker.quota.Quotas;
+import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Cost;
@@ -26,7 +26,7 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.security.sasl.Logins;
+import io.barnabas.broker.security.sasl.SaslListeners;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.MetadataResponse;
@@ -72,7 +72,7 @@ final class TlsServer implements AutoCloseable {
                 threads,
                 NetworkSettings.DEFAULTS,
                 new ConnectionLimits(Integer.MAX_VALUE, System::nanoTime),
-                new Guards(tls, Logins.of(config, telemetry, Clock.SYSTEM), Quotas.NONE));
+                new ListenerGuards(tls, SaslListeners.of(config, telemetry, Clock.SYSTEM), QuotaManager.NONE));
         port = server.listen("SSL", "127.0.0.1", 0);
         List<Handler<?>> handlers = List.of(
                 new Answer(

@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
-import io.barnabas.broker.client.acl.Host;
-import io.barnabas.broker.client.acl.Rule;
-import io.barnabas.broker.client.acl.Rules;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclRules;
+import io.barnabas.protocol.acl.ClientHost;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -41,7 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Compares {@link Rules} with Kafka's StandardAuthorizer while ACLs come and go. {@code -Dacl.seeds=N} runs more. */
+/** Compares {@link AclRules} with Kafka's StandardAuthorizer while ACLs come and go. {@code -Dacl.seeds=N} runs more. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RulesAgainstKafkaTest {
     private static final String LETTERS = "aaab*. !#$\0\ud83d\ude00\uffff";
@@ -90,9 +90,9 @@ class RulesAgainstKafkaTest {
 
     private static void compare(int seed, StandardAuthorizer kafka, int[] outcomes) throws IOException {
         var random = new SplittableRandom(seed);
-        var empty = Rules.of(Set.of("User:root"), seed % 2 == 0);
+        var empty = AclRules.of(Set.of("User:root"), seed % 2 == 0);
         var rules = empty;
-        var present = new LinkedHashMap<Rule, Uuid>();
+        var present = new LinkedHashMap<AclBinding, Uuid>();
         for (int step = 0; step < 80; step++) {
             var rule = present.isEmpty() || random.nextInt(4) > 0
                     ? rule(random)
@@ -113,7 +113,7 @@ class RulesAgainstKafkaTest {
                 var type = pick(random, TYPES);
                 var name = name(random, 0, 4);
                 var client = client(principal, address);
-                var host = new Host(address);
+                var host = new ClientHost(address);
                 var about = List.of(seed, step, principal, address, operation, type, name, present.keySet());
                 var resource = new ResourcePattern(type, safeForKafka(name), PatternType.LITERAL);
                 boolean allowed = kafka.authorize(client, List.of(new Action(operation, resource, 1, false, false)))
@@ -123,7 +123,7 @@ class RulesAgainstKafkaTest {
                 for (var ours : List.of(rules, fresh)) {
                     var decision = ours.decide(principal, host, operation.code(), type.code(), name);
                     assertEquals(allowed, decision.allows(), about::toString);
-                    assertTrue(!(decision instanceof Rule) || present.containsKey(decision), about::toString);
+                    assertTrue(!(decision instanceof AclBinding) || present.containsKey(decision), about::toString);
                 }
                 assertEquals(
                         kafka.authorizeByResourceType(client, operation, type) == AuthorizationResult.ALLOWED,
@@ -133,8 +133,8 @@ class RulesAgainstKafkaTest {
         }
     }
 
-    private static Rule rule(SplittableRandom random) {
-        return new Rule(
+    private static AclBinding rule(SplittableRandom random) {
+        return new AclBinding(
                 pick(random, TYPES).code(),
                 random.nextInt(12) == 0 ? "*" : name(random, 1, 3),
                 (random.nextBoolean() ? PatternType.LITERAL : PatternType.PREFIXED).code(),
@@ -170,14 +170,14 @@ class RulesAgainstKafkaTest {
         return safe.toString();
     }
 
-    private static StandardAcl ofKafka(Rule rule) {
+    private static StandardAcl ofKafka(AclBinding rule) {
         return new StandardAcl(
                 ResourceType.fromCode(rule.resourceType()),
                 rule.resourceName().equals("*") && !rule.isPrefixed() ? "*" : safeForKafka(rule.resourceName()),
                 PatternType.fromCode(rule.patternType()),
                 rule.principal(),
                 rule.host(),
-                AclOperation.fromCode(rule.operation()),
+                AclOperation.fromCode(rule.operationCode()),
                 AclPermissionType.fromCode(rule.permissionType()));
     }
 
@@ -194,16 +194,16 @@ class RulesAgainstKafkaTest {
                 false);
     }
 
-    private static Rule mayWrite(String principal, String prefix) {
-        return new Rule(
+    private static AclBinding mayWrite(String principal, String prefix) {
+        return new AclBinding(
                 TOPIC, prefix, PatternType.PREFIXED.code(), principal, "*", WRITE, AclPermissionType.ALLOW.code());
     }
 
     @Test
     void anAclThatWasAddedTwiceAppliesUntilBothAreRemoved() {
-        var host = new Host(InetAddress.getLoopbackAddress());
+        var host = new ClientHost(InetAddress.getLoopbackAddress());
         var acl = List.of(mayWrite("User:a", "t"));
-        var once = Rules.of(Set.of(), false).with(acl).with(acl).changed(acl, List.of());
+        var once = AclRules.of(Set.of(), false).with(acl).with(acl).changed(acl, List.of());
         assertTrue(once.decide("User:a", host, WRITE, TOPIC, "t").allows());
         assertFalse(once.changed(acl, List.of())
                 .decide("User:a", host, WRITE, TOPIC, "t")
@@ -212,10 +212,10 @@ class RulesAgainstKafkaTest {
 
     @Test
     void aDecisionAllocatesNothing() {
-        var acls = new ArrayList<Rule>();
+        var acls = new ArrayList<AclBinding>();
         IntStream.range(0, 10_000).forEach(i -> acls.add(mayWrite("User:" + i % 100, "topic-" + i)));
-        var rules = Rules.of(Set.of("User:root"), true).with(acls);
-        var host = new Host(InetAddress.getLoopbackAddress());
+        var rules = AclRules.of(Set.of("User:root"), true).with(acls);
+        var host = new ClientHost(InetAddress.getLoopbackAddress());
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         int decisions = 10_000;
         long bytes = 0;

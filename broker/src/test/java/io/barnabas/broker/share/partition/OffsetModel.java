@@ -94,7 +94,7 @@ final class OffsetModel {
                 return offset;
             }
         }
-        return end - start < rules.maxLocks() ? end : Window.NEVER;
+        return end - start < rules.maxLocks() ? end : InFlightRecords.NEVER;
     }
 
     /** Null if nobody holds it. */
@@ -107,12 +107,12 @@ final class OffsetModel {
                 .filter(entry -> entry.isHeld)
                 .mapToLong(entry -> entry.deadlineMs)
                 .min()
-                .orElse(Window.NEVER);
+                .orElse(InFlightRecords.NEVER);
     }
 
-    List<Acquired> acquire(List<Batch> batches, Demand demand, long nowMs) {
+    List<AcquiredRange> acquire(List<LocatedBatch> batches, AcquireLimits demand, long nowMs) {
         var taken = choose(batches, demand);
-        var ranges = new ArrayList<Acquired>();
+        var ranges = new ArrayList<AcquiredRange>();
         for (long offset : taken) {
             short count = (short) (at(offset).deliveries + 1);
             var last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
@@ -120,7 +120,8 @@ final class OffsetModel {
             if (joins && !demand.isExact() && last.size() >= demand.batchSize()) {
                 joins = batches.stream().noneMatch(batch -> batch.baseOffset() == offset);
             }
-            ranges.add(new Acquired(joins ? ranges.remove(ranges.size() - 1).firstOffset() : offset, offset, count));
+            ranges.add(
+                    new AcquiredRange(joins ? ranges.remove(ranges.size() - 1).firstOffset() : offset, offset, count));
         }
         for (var range : ranges) {
             for (var entry : between(range.firstOffset(), range.lastOffset())) {
@@ -135,7 +136,7 @@ final class OffsetModel {
         return ranges;
     }
 
-    private List<Long> choose(List<Batch> batches, Demand demand) {
+    private List<Long> choose(List<LocatedBatch> batches, AcquireLimits demand) {
         var taken = new ArrayList<Long>();
         long firstNew = end;
         long isolated = 0;
@@ -190,7 +191,7 @@ final class OffsetModel {
         moveStart();
     }
 
-    void unlock(List<Acquired> acquired) {
+    void unlock(List<AcquiredRange> acquired) {
         for (var range : acquired) {
             for (var entry : between(range.firstOffset(), range.lastOffset())) {
                 entry.deliveries--;
@@ -201,7 +202,7 @@ final class OffsetModel {
     }
 
     /** Returns false, and changes nothing, unless the member holds all offsets from the start on. */
-    boolean acknowledge(String member, List<Acknowledgement> acknowledgements, long nowMs) {
+    boolean acknowledge(String member, List<AcknowledgedRange> acknowledgements, long nowMs) {
         for (var one : acknowledgements) {
             for (var entry : between(one.firstOffset(), one.lastOffset())) {
                 if (!entry.isHeld || !entry.member.equals(member)) {
@@ -212,10 +213,10 @@ final class OffsetModel {
         for (var one : acknowledgements) {
             for (var entry : between(one.firstOffset(), one.lastOffset())) {
                 switch (one.type()) {
-                    case Acknowledgement.ACCEPT -> entry.change(StateBatch.ACKNOWLEDGED);
-                    case Acknowledgement.RELEASE -> entry.change(released(entry));
-                    case Acknowledgement.REJECT -> entry.change(givenUp());
-                    case Acknowledgement.RENEW -> entry.deadlineMs = nowMs + rules.lockMs();
+                    case AcknowledgedRange.ACCEPT -> entry.change(StateBatch.ACKNOWLEDGED);
+                    case AcknowledgedRange.RELEASE -> entry.change(released(entry));
+                    case AcknowledgedRange.REJECT -> entry.change(givenUp());
+                    case AcknowledgedRange.RENEW -> entry.deadlineMs = nowMs + rules.lockMs();
                     default -> entry.change(StateBatch.ARCHIVED);
                 }
             }

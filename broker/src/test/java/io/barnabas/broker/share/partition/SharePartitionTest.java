@@ -12,10 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.barnabas.broker.share.partition.Acknowledgement.ACCEPT;
-import static io.barnabas.broker.share.partition.Acknowledgement.REJECT;
-import static io.barnabas.broker.share.partition.Acknowledgement.RELEASE;
-import static io.barnabas.broker.share.partition.Acknowledgement.RENEW;
+import static io.barnabas.broker.share.partition.AcknowledgedRange.ACCEPT;
+import static io.barnabas.broker.share.partition.AcknowledgedRange.REJECT;
+import static io.barnabas.broker.share.partition.AcknowledgedRange.RELEASE;
+import static io.barnabas.broker.share.partition.AcknowledgedRange.RENEW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;

@@ -175,22 +175,22 @@ final class ShareRig implements AutoCloseable {
     }
 
     String fetch(String member, int maxRecords) {
-        return fetch(new Demand(member, maxRecords, false, maxRecords, 1 << 20, true));
+        return fetch(new AcquireLimits(member, maxRecords, false, maxRecords, 1 << 20, true));
     }
 
     String fetchExactly(String member, int maxRecords) {
-        return fetch(new Demand(member, maxRecords, true, maxRecords, 1 << 20, true));
+        return fetch(new AcquireLimits(member, maxRecords, true, maxRecords, 1 << 20, true));
     }
 
-    CompletableFuture<Delivery> claim(String member) {
-        return claim(new Demand(member, 1, true, 1, 1 << 20, true));
+    CompletableFuture<DeliveredRecords> claim(String member) {
+        return claim(new AcquireLimits(member, 1, true, 1, 1 << 20, true));
     }
 
-    private CompletableFuture<Delivery> claim(Demand demand) {
-        var result = new CompletableFuture<Delivery>();
-        share.claim(new Claim() {
+    private CompletableFuture<DeliveredRecords> claim(AcquireLimits demand) {
+        var result = new CompletableFuture<DeliveredRecords>();
+        share.claim(new ShareFetchClaim() {
             @Override
-            public Demand demand() {
+            public AcquireLimits demand() {
                 return demand;
             }
 
@@ -200,8 +200,8 @@ final class ShareRig implements AutoCloseable {
             }
 
             @Override
-            public void deliver(Delivery delivery) {
-                Delivery.drop(delivery.records());
+            public void deliver(DeliveredRecords delivery) {
+                DeliveredRecords.drop(delivery.records());
                 result.complete(delivery);
             }
         });
@@ -209,7 +209,7 @@ final class ShareRig implements AutoCloseable {
         return result;
     }
 
-    private String fetch(Demand demand) {
+    private String fetch(AcquireLimits demand) {
         var delivery = claim(demand).getNow(null);
         assertEquals(ErrorCode.NONE, delivery.error());
         return delivery.acquired().stream()
@@ -220,7 +220,7 @@ final class ShareRig implements AutoCloseable {
     CompletableFuture<ErrorCode> acknowledge(String member, long first, long last, byte type) {
         var answer = new CompletableFuture<ErrorCode>();
         share.acknowledge(
-                member, List.of(new Acknowledgement(first, last, type)), outcome -> answer.complete(outcome.error()));
+                member, List.of(new AcknowledgedRange(first, last, type)), outcome -> answer.complete(outcome.error()));
         run();
         return answer;
     }
@@ -286,7 +286,7 @@ final class ShareRig implements AutoCloseable {
         }
     }
 
-    private final class Warming implements Disks {
+    private final class Warming implements ShareDiskThreads {
         @Override
         public Executor threads(LogDirectory directory) {
             return tasks::add;

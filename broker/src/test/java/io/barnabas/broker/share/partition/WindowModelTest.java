@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Random fetches, acknowledgements, timeouts, failing writes and new leaders, on a {@link Window} and on a model with
+ * Random fetches, acknowledgements, timeouts, failing writes and new leaders, on a {@link InFlightRecords} and on a model with
  * one entry per offset. {@code -Dseeds=N} runs more of them.
  */
 class WindowModelTest {
@@ -40,7 +40,7 @@ class WindowModelTest {
     private static final class Run {
         private final SplittableRandom random;
         private final ShareRules rules;
-        private final List<Batch> log = new ArrayList<>();
+        private final List<LocatedBatch> log = new ArrayList<>();
         private final TreeMap<Long, StateBatch> stored = new TreeMap<>();
         private final BitSet delivered = new BitSet();
         private final BitSet confirmed = new BitSet();
@@ -48,7 +48,7 @@ class WindowModelTest {
         private final BitSet inThisWrite = new BitSet();
         private long storedStart;
         private long logStart;
-        private Window window;
+        private InFlightRecords window;
         private OffsetModel model;
         private Change writing;
         private boolean writesLetters;
@@ -61,7 +61,7 @@ class WindowModelTest {
             for (long offset = 0; offset < 300; ) {
                 long base = offset + (random.nextInt(10) == 0 ? random.nextInt(30) : 0);
                 offset = base + random.nextInt(1, 16);
-                log.add(new Batch(base, offset - 1, random.nextInt(10) == 0, 0, 0));
+                log.add(new LocatedBatch(base, offset - 1, random.nextInt(10) == 0, 0, 0));
             }
             load();
         }
@@ -118,14 +118,15 @@ class WindowModelTest {
             model.expire(nowMs);
         }
 
-        private List<Acquired> fetch(String member) {
+        private List<AcquiredRange> fetch(String member) {
             long next = window.nextOffset(rules);
             var batches = log.stream()
                     .filter(batch -> batch.lastOffset() >= next)
                     .limit(random.nextInt(1, 8))
                     .toList();
-            var demand = new Demand(member, random.nextInt(1, 40), random.nextBoolean(), random.nextInt(30), 1, true);
-            var acquired = Acquisition.of(window, batches, demand, rules, nowMs);
+            var demand =
+                    new AcquireLimits(member, random.nextInt(1, 40), random.nextBoolean(), random.nextInt(30), 1, true);
+            var acquired = RecordAcquisition.of(window, batches, demand, rules, nowMs);
             assertEquals(model.acquire(batches, demand, nowMs), acquired);
             assertTrue(batches.isEmpty() || window.nextOffset(rules) > next, "A fetch made no progress");
             for (var range : acquired) {
@@ -136,8 +137,8 @@ class WindowModelTest {
             return acquired;
         }
 
-        private List<Acknowledgement> someAcknowledgements(String member) {
-            var acknowledgements = new ArrayList<Acknowledgement>();
+        private List<AcknowledgedRange> someAcknowledgements(String member) {
+            var acknowledgements = new ArrayList<AcknowledgedRange>();
             for (long first = Math.max(0, model.start - 2); first <= model.end; first++) {
                 boolean isWrong = random.nextInt(200) == 0;
                 if (isWrong || (member.equals(model.holder(first)) && random.nextInt(4) > 0)) {
@@ -145,21 +146,21 @@ class WindowModelTest {
                     while (random.nextInt(8) > 0 && (isWrong || member.equals(model.holder(last + 1)))) {
                         last++;
                     }
-                    byte type = random.nextBoolean() ? Acknowledgement.ACCEPT : (byte) random.nextInt(5);
-                    acknowledgements.add(new Acknowledgement(first, last, type));
+                    byte type = random.nextBoolean() ? AcknowledgedRange.ACCEPT : (byte) random.nextInt(5);
+                    acknowledgements.add(new AcknowledgedRange(first, last, type));
                     first = last;
                 }
             }
             return acknowledgements;
         }
 
-        private void acknowledge(String member, List<Acknowledgement> acknowledgements) {
+        private void acknowledge(String member, List<AcknowledgedRange> acknowledgements) {
             boolean passes = window.check(member, acknowledgements, rules).error() == ErrorCode.NONE;
             assertEquals(model.acknowledge(member, acknowledgements, nowMs), passes);
             if (passes) {
                 var when = window.acknowledge(acknowledgements, rules, nowMs) ? inNextWrite : confirmed;
                 acknowledgements.stream()
-                        .filter(one -> one.type() == Acknowledgement.ACCEPT)
+                        .filter(one -> one.type() == AcknowledgedRange.ACCEPT)
                         .forEach(one -> when.set((int) one.firstOffset(), (int) one.lastOffset() + 1));
             }
         }
@@ -225,7 +226,7 @@ class WindowModelTest {
                 long first = joins ? batches.remove(batches.size() - 1).firstOffset() : one.firstOffset();
                 batches.add(new StateBatch(first, one.lastOffset(), one.state(), one.deliveryCount()));
             }
-            window = new Window(storedStart, storedStart, batches, rules);
+            window = new InFlightRecords(storedStart, storedStart, batches, rules);
             model = new OffsetModel(storedStart, batches, rules);
             window.startAtLeastAt(logStart);
             model.startAtLeastAt(logStart);
@@ -242,7 +243,7 @@ class WindowModelTest {
             assertEquals(model.nextDeadlineMs(), window.nextDeadlineMs());
             for (long offset = model.start; offset < model.end; offset++) {
                 var range = window.rangeAt(offset);
-                assertEquals(model.holder(offset), range.state == Range.State.ACQUIRED ? range.member : null);
+                assertEquals(model.holder(offset), range.state == InFlightRange.State.ACQUIRED ? range.member : null);
             }
         }
 
@@ -256,8 +257,8 @@ class WindowModelTest {
                     delivered.set((int) range.firstOffset(), (int) range.lastOffset() + 1);
                     acknowledge(
                             "a",
-                            List.of(new Acknowledgement(
-                                    range.firstOffset(), range.lastOffset(), Acknowledgement.ACCEPT)));
+                            List.of(new AcknowledgedRange(
+                                    range.firstOffset(), range.lastOffset(), AcknowledgedRange.ACCEPT)));
                 }
                 write(true);
                 letters();

@@ -7,13 +7,13 @@ import java.util.List;
 import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.tool.cluster.ClusterTool;
-import io.barnabas.broker.tool.launch.Invocation;
-import io.barnabas.broker.tool.launch.Options;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
+import io.barnabas.broker.tool.launch.HelpTexts;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
+import io.barnabas.broker.tool.launch.LauncherOptions;
 import io.barnabas.broker.tool.launch.ServerStopCommand;
 import io.barnabas.broker.tool.launch.StartCommand;
 import io.barnabas.broker.tool.launch.StopCommand;
-import io.barnabas.broker.tool.launch.Usage;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.storage.file.FileFailure;
 
@@ -22,7 +22,7 @@ public final class Launcher {
     private Launcher() {}
 
     public static void main(String[] arguments) {
-        var call = new Invocation(
+        var call = new LauncherInvocation(
                 Path.of(System.getProperty("barnabas.home")),
                 Path.of(System.getProperty("barnabas.here")),
                 System.getenv(),
@@ -33,10 +33,10 @@ public final class Launcher {
     }
 
     /** Runs the command in the first word, and returns its exit code. */
-    public static int run(List<String> arguments, Invocation call) {
+    public static int run(List<String> arguments, LauncherInvocation call) {
         try {
             return run(arguments.get(0), arguments.subList(1, arguments.size()), call);
-        } catch (Refusal | ConfigException | ApiException | IllegalArgumentException e) {
+        } catch (CommandRefusedException | ConfigException | ApiException | IllegalArgumentException e) {
             call.err().println("barnabas: " + e.getMessage());
         } catch (IOException e) {
             call.err().println("barnabas: " + FileFailure.explain(e, call.here()) + ".");
@@ -46,7 +46,7 @@ public final class Launcher {
         return 1;
     }
 
-    private static int run(String command, List<String> words, Invocation call)
+    private static int run(String command, List<String> words, LauncherInvocation call)
             throws IOException, InterruptedException {
         return switch (command) {
             case "start" -> StartCommand.run(command, words, call);
@@ -58,15 +58,16 @@ public final class Launcher {
             case "help", "-h", "--help" -> help(words.isEmpty() ? "" : words.get(0), call, 0);
             // bin/barnabas runs these itself, unless they have an option.
             case "archive", "build", "image", "version" ->
-                help(command, call, new Options(command, words, List.of(), List.of()).wantsHelp() ? 0 : 1);
+                help(command, call, new LauncherOptions(command, words, List.of(), List.of()).wantsHelp() ? 0 : 1);
             default ->
-                throw new Refusal("There is no command " + command + "."
-                        + Spelling.suggestion(command, Usage.commands()) + " \"barnabas help\" lists the commands.");
+                throw new CommandRefusedException(
+                        "There is no command " + command + "." + Spelling.suggestion(command, HelpTexts.commands())
+                                + " \"barnabas help\" lists the commands.");
         };
     }
 
-    private static int help(String command, Invocation call, int exitCode) {
-        call.out().print(Usage.of(command));
+    private static int help(String command, LauncherInvocation call, int exitCode) {
+        call.out().print(HelpTexts.of(command));
         return exitCode;
     }
 }

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.security.users.ScramRecords;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 
 /**
@@ -24,17 +24,17 @@ final class ScramArgument {
     static UserScramCredentialRecord parse(String argument) {
         var parts = argument.trim().split("=", 2);
         if (parts.length < 2) {
-            throw new Refusal("Failed to find equals sign in SCRAM argument." + FORM);
+            throw new CommandRefusedException("Failed to find equals sign in SCRAM argument." + FORM);
         }
         var mechanism = parts[0].trim();
-        var scram = Scram.named(mechanism)
-                .orElseThrow(() -> new Refusal("The add-scram mechanism "
+        var scram = ScramAlgorithm.named(mechanism)
+                .orElseThrow(() -> new CommandRefusedException("The add-scram mechanism "
                         + (mechanism.matches("[A-Za-z0-9_-]{1,20}") ? mechanism + " " : "") + "is not supported."));
         var list = parts[1].trim();
         if (!list.startsWith("[")) {
-            throw new Refusal("Expected configuration string to start with [");
+            throw new CommandRefusedException("Expected configuration string to start with [");
         } else if (!list.endsWith("]")) {
-            throw new Refusal("Expected configuration string to end with ]");
+            throw new CommandRefusedException("Expected configuration string to end with ]");
         }
         return credential(scram, values(list.substring(1, list.length() - 1)));
     }
@@ -45,14 +45,15 @@ final class ScramArgument {
         for (var rest = list; !rest.replace(',', ' ').isBlank(); ) {
             int equals = rest.indexOf('=');
             if (equals < 0 || rest.lastIndexOf(',', equals) >= 0) {
-                throw new Refusal("No equals sign found in SCRAM component. A value with a comma needs double quotes.");
+                throw new CommandRefusedException(
+                        "No equals sign found in SCRAM component. A value with a comma needs double quotes.");
             }
             int end = endOfValue(rest, equals + 1);
             values.put(rest.substring(0, equals).trim(), unquoted(rest.substring(equals + 1, end)));
             rest = rest.substring(Math.min(rest.length(), end + 1));
         }
         if (!KEYS.containsAll(values.keySet())) {
-            throw new Refusal(
+            throw new CommandRefusedException(
                     "Unknown SCRAM configurations: there are only " + String.join(", ", new TreeSet<>(KEYS)) + ".");
         }
         return values;
@@ -69,20 +70,20 @@ final class ScramArgument {
         return isQuoted ? value.substring(1, value.length() - 1) : value;
     }
 
-    private static UserScramCredentialRecord credential(Scram scram, Map<String, String> values) {
+    private static UserScramCredentialRecord credential(ScramAlgorithm scram, Map<String, String> values) {
         var name = values.getOrDefault("name", "");
         if (name.isEmpty()) {
-            throw new Refusal("You must supply 'name' to add-scram");
+            throw new CommandRefusedException("You must supply 'name' to add-scram");
         }
-        var salt = values.containsKey("salt") ? decoded(values, "salt") : Scram.newSalt();
+        var salt = values.containsKey("salt") ? decoded(values, "salt") : ScramAlgorithm.newSalt();
         int iterations = iterations(scram, values.get("iterations"));
         byte[] salted;
         if (!values.getOrDefault("password", "").isEmpty()) {
             salted = scram.saltedPassword(values.get("password"), salt, iterations);
         } else if (!values.containsKey("saltedpassword")) {
-            throw new Refusal("You must supply one of 'password' or 'saltedpassword' to add-scram");
+            throw new CommandRefusedException("You must supply one of 'password' or 'saltedpassword' to add-scram");
         } else if (!values.containsKey("salt")) {
-            throw new Refusal("You must supply 'salt' with 'saltedpassword' to add-scram");
+            throw new CommandRefusedException("You must supply 'salt' with 'saltedpassword' to add-scram");
         } else {
             salted = decoded(values, "saltedpassword");
         }
@@ -94,24 +95,26 @@ final class ScramArgument {
         try {
             var bytes = Base64.getDecoder().decode(values.get(key).trim());
             if (bytes.length == 0) {
-                throw new Refusal(failure);
+                throw new CommandRefusedException(failure);
             }
             return bytes;
         } catch (IllegalArgumentException e) {
-            throw new Refusal(failure);
+            throw new CommandRefusedException(failure);
         }
     }
 
-    private static int iterations(Scram scram, String text) {
+    private static int iterations(ScramAlgorithm scram, String text) {
         int iterations;
         try {
-            iterations = text == null ? Scram.MIN_ITERATIONS : Integer.parseInt(text.trim());
+            iterations = text == null ? ScramAlgorithm.MIN_ITERATIONS : Integer.parseInt(text.trim());
         } catch (NumberFormatException e) {
-            throw new Refusal("Failed to parse iterations count: it must be a whole number");
+            throw new CommandRefusedException("Failed to parse iterations count: it must be a whole number");
         }
-        if (iterations < Scram.MIN_ITERATIONS || iterations > Scram.MAX_ITERATIONS) {
-            throw new Refusal("The 'iterations' value must be "
-                    + (iterations < Scram.MIN_ITERATIONS ? ">= " + Scram.MIN_ITERATIONS : "<= " + Scram.MAX_ITERATIONS)
+        if (iterations < ScramAlgorithm.MIN_ITERATIONS || iterations > ScramAlgorithm.MAX_ITERATIONS) {
+            throw new CommandRefusedException("The 'iterations' value must be "
+                    + (iterations < ScramAlgorithm.MIN_ITERATIONS
+                            ? ">= " + ScramAlgorithm.MIN_ITERATIONS
+                            : "<= " + ScramAlgorithm.MAX_ITERATIONS)
                     + " for add-scram using " + scram.mechanism().replace('-', '_'));
         }
         return iterations;

@@ -21,15 +21,15 @@ import io.barnabas.broker.controlplane.quorum.LostMetadataCheck;
 import io.barnabas.broker.format.DataOwner;
 import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
-import io.barnabas.broker.tool.cluster.Joining;
+import io.barnabas.broker.tool.cluster.ClusterJoin;
 import io.barnabas.broker.tool.cluster.LocalNode;
-import io.barnabas.broker.tool.launch.Refusal;
-import io.barnabas.broker.tool.launch.Usage;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
+import io.barnabas.broker.tool.launch.HelpTexts;
 import io.barnabas.broker.tool.terminal.EscapingStream;
-import io.barnabas.broker.tool.terminal.Subcommands;
-import io.barnabas.broker.tool.terminal.Subcommands.Mistake;
-import io.barnabas.broker.tool.terminal.Subcommands.Parsed;
-import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
+import io.barnabas.broker.tool.terminal.SubcommandParser;
+import io.barnabas.broker.tool.terminal.SubcommandParser.Mistake;
+import io.barnabas.broker.tool.terminal.SubcommandParser.Parsed;
+import io.barnabas.broker.tool.terminal.SubcommandParser.Subcommand;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
@@ -42,7 +42,7 @@ import joptsimple.OptionParser;
  */
 public final class StorageTool {
 
-    private static final Subcommands COMMANDS = new Subcommands(
+    private static final SubcommandParser COMMANDS = new SubcommandParser(
             "kafka-storage",
             parser -> {},
             List.of(
@@ -69,9 +69,9 @@ public final class StorageTool {
 
     /** @return the exit code */
     static int run(List<String> args, PrintStream out, PrintStream err) {
-        if (Subcommands.asksForHelp(args)) {
+        if (SubcommandParser.asksForHelp(args)) {
             if (args.get(0).equals("format")) {
-                out.print(Usage.of("format"));
+                out.print(HelpTexts.of("format"));
             } else {
                 COMMANDS.printHelp(out);
             }
@@ -98,7 +98,7 @@ public final class StorageTool {
         } catch (Mistake e) {
             COMMANDS.printMistake(e.getMessage(), err);
             return 1;
-        } catch (Refusal | ConfigException e) {
+        } catch (CommandRefusedException | ConfigException e) {
             err.println(e.getMessage());
             return 1;
         }
@@ -218,17 +218,18 @@ public final class StorageTool {
     private static void join(Parsed arguments, PrintStream out, PrintStream err) {
         for (var option : List.of("standalone", "initial-controllers", "release-version", "feature", "add-scram")) {
             if (arguments.has(option)) {
-                throw new Refusal("--" + option + " is for a new cluster, and --join for one that exists.");
+                throw new CommandRefusedException(
+                        "--" + option + " is for a new cluster, and --join for one that exists.");
             }
         }
         var config = config(arguments);
         var empty = directories(config);
         empty.removeIf(dir -> Files.exists(dir.resolve(MetaProperties.FILE)));
-        var joining = new Joining(config, out, arguments.has("json"));
+        var joining = new ClusterJoin(config, out, arguments.has("json"));
         var clusterId = joining.clusterId(
                 arguments.last(JOIN).orElseThrow(), arguments.last("command-config"), empty.isEmpty(), err::println);
         if (!arguments.last("cluster-id").orElse(clusterId).equals(clusterId)) {
-            throw new Refusal("The cluster has the id " + clusterId + ", not that of --cluster-id.");
+            throw new CommandRefusedException("The cluster has the id " + clusterId + ", not that of --cluster-id.");
         }
         directories(config).stream()
                 .filter(dir -> !empty.contains(dir))
@@ -263,7 +264,8 @@ public final class StorageTool {
         }
         var clusterId = required(arguments, "cluster-id", "t");
         if (clusterId.isBlank()) {
-            throw new Refusal("The cluster id must not be empty. `kafka-storage.sh random-uuid` prints a new one.");
+            throw new CommandRefusedException(
+                    "The cluster id must not be empty. `kafka-storage.sh random-uuid` prints a new one.");
         }
         var config = config(arguments);
         var local = LocalNode.of(Path.of(required(arguments, "config", "c")), config.nodeId());
@@ -286,7 +288,7 @@ public final class StorageTool {
             }
             checkIdentity(dir, clusterId, config);
             if (!arguments.has("ignore-formatted")) {
-                throw new Refusal(
+                throw new CommandRefusedException(
                         "Log directory " + dir
                                 + " is already formatted. Use --ignore-formatted to ignore this directory and format the others.");
             }
@@ -325,7 +327,7 @@ public final class StorageTool {
         try {
             return LostMetadataCheck.isLost(config);
         } catch (IOException e) {
-            throw new Refusal(DirectoryIdentity.unusable(config.metadataLogDir(), "read", e));
+            throw new CommandRefusedException(DirectoryIdentity.unusable(config.metadataLogDir(), "read", e));
         }
     }
 
@@ -333,7 +335,7 @@ public final class StorageTool {
         try {
             DirectoryIdentity.format(dir, clusterId, nodeId, directoryId);
         } catch (IOException e) {
-            throw new Refusal(DirectoryIdentity.unusable(dir, "written", e));
+            throw new CommandRefusedException(DirectoryIdentity.unusable(dir, "written", e));
         }
     }
 
@@ -341,14 +343,14 @@ public final class StorageTool {
         try {
             return DirectoryIdentity.read(dir);
         } catch (IOException e) {
-            throw new Refusal(DirectoryIdentity.unusable(dir.resolve(MetaProperties.FILE), e));
+            throw new CommandRefusedException(DirectoryIdentity.unusable(dir.resolve(MetaProperties.FILE), e));
         }
     }
 
     private static void checkSame(Path dir, String what, String expected, String read) {
         if (!expected.equals(read)) {
-            throw new Refusal("Invalid " + what + " in: " + dir.resolve(MetaProperties.FILE) + ". Expected " + expected
-                    + ", but read " + read);
+            throw new CommandRefusedException("Invalid " + what + " in: " + dir.resolve(MetaProperties.FILE)
+                    + ". Expected " + expected + ", but read " + read);
         }
     }
 
@@ -361,19 +363,20 @@ public final class StorageTool {
         }
         if (!config.quorumVoters().isEmpty()) {
             if (standalone || initial) {
-                throw new Refusal("You cannot specify controller.quorum.voters and format the node with"
+                throw new CommandRefusedException("You cannot specify controller.quorum.voters and format the node with"
                         + " --initial-controllers or --standalone. If you want to use dynamic quorum, please remove"
                         + " controller.quorum.voters and specify controller.quorum.bootstrap.servers instead.");
             }
             return;
         }
         if (standalone && !config.isController()) {
-            throw new Refusal("You can only use --standalone on a controller.");
+            throw new CommandRefusedException("You can only use --standalone on a controller.");
         }
         if (config.isController() && !standalone && !initial && !none && local == LocalNode.NONE) {
-            throw new Refusal("Because controller.quorum.voters is not set on this controller, you must specify one of"
-                    + " the following: --standalone, --initial-controllers, or --no-initial-controllers. To join an"
-                    + " existing cluster, also after its disk was replaced, a node needs --no-initial-controllers.");
+            throw new CommandRefusedException(
+                    "Because controller.quorum.voters is not set on this controller, you must specify one of"
+                            + " the following: --standalone, --initial-controllers, or --no-initial-controllers. To join an"
+                            + " existing cluster, also after its disk was replaced, a node needs --no-initial-controllers.");
         }
     }
 
@@ -387,8 +390,9 @@ public final class StorageTool {
                         QuorumVoter.parse(entry.substring(0, Math.max(0, colon))),
                         Uuid.parse(entry.substring(colon + 1)));
             } catch (ConfigException | IllegalArgumentException e) {
-                throw new Refusal("--initial-controllers takes ID@HOST:PORT:DIRECTORY_ID, separated by commas, but has "
-                        + entry + ". `kafka-storage.sh random-uuid` prints a new id.");
+                throw new CommandRefusedException(
+                        "--initial-controllers takes ID@HOST:PORT:DIRECTORY_ID, separated by commas, but has " + entry
+                                + ". `kafka-storage.sh random-uuid` prints a new id.");
             }
         }
         return controllers;
@@ -400,7 +404,7 @@ public final class StorageTool {
                 .filter(controller -> controller.getKey().id() == config.nodeId())
                 .findFirst()
                 .map(Map.Entry::getValue)
-                .orElseThrow(() -> new Refusal(
+                .orElseThrow(() -> new CommandRefusedException(
                         "--initial-controllers does not name this node, which has node.id=" + config.nodeId() + "."));
     }
 
@@ -412,7 +416,7 @@ public final class StorageTool {
         try {
             InitialVoters.write(config, List.copyOf(controllers.keySet()));
         } catch (IOException e) {
-            throw new Refusal(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
+            throw new CommandRefusedException(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
         }
     }
 
@@ -423,13 +427,13 @@ public final class StorageTool {
         try {
             InitialFeatures.write(config, levels);
         } catch (IOException e) {
-            throw new Refusal(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
+            throw new CommandRefusedException(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
         }
     }
 
     private static List<UserScramCredentialRecord> users(Parsed arguments, Map<String, Short> features) {
         if (arguments.has("add-scram") && features.get("metadata.version") < LEVEL_WITH_SCRAM) {
-            throw new Refusal("SCRAM is only supported in metadata.version 3.5-IV2 or later.");
+            throw new CommandRefusedException("SCRAM is only supported in metadata.version 3.5-IV2 or later.");
         }
         return arguments.all("add-scram").stream().map(ScramArgument::parse).toList();
     }
@@ -439,7 +443,7 @@ public final class StorageTool {
         try {
             InitialUsers.write(config, config.isController() ? users : List.of());
         } catch (IOException e) {
-            throw new Refusal(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
+            throw new CommandRefusedException(DirectoryIdentity.unusable(config.metadataLogDir(), "written", e));
         }
     }
 
@@ -455,16 +459,17 @@ public final class StorageTool {
                 int highest = name.equals(BarnabasVersion.FEATURE)
                         ? BarnabasVersion.LATEST
                         : Release.highestLevel(name)
-                                .orElseThrow(() -> new Refusal("Unsupported feature: " + name
+                                .orElseThrow(() -> new CommandRefusedException("Unsupported feature: " + name
                                         + ". Supported features are: " + Release.featureNames()));
                 if (level < 0 || level > highest) {
-                    throw new Refusal("Feature level " + level + " is not supported for feature " + name);
+                    throw new CommandRefusedException(
+                            "Feature level " + level + " is not supported for feature " + name);
                 }
             }
             levels.put(name, (short) level);
         }
         if (levels.getOrDefault(ELR, (short) 0) > 0 && levels.get("metadata.version") < LEVEL_WITH_ELR) {
-            throw new Refusal(
+            throw new CommandRefusedException(
                     ELR + " could not be set to 1 because it depends on metadata.version level " + LEVEL_WITH_ELR);
         }
         // The configuration decides it: controller.quorum.voters fixes the voters.
@@ -479,7 +484,8 @@ public final class StorageTool {
     private static Release release(Parsed arguments) {
         var named = arguments.last("release-version");
         if (named.isPresent()) {
-            return Release.named(named.get()).orElseThrow(() -> new Refusal(Release.unknown(named.get())));
+            return Release.named(named.get())
+                    .orElseThrow(() -> new CommandRefusedException(Release.unknown(named.get())));
         }
         var release = Release.latest();
         for (var text : arguments.all("feature")) {
@@ -491,7 +497,8 @@ public final class StorageTool {
     }
 
     private static Release releaseOf(int level) {
-        return Release.ofLevel(level).orElseThrow(() -> new Refusal("Unknown metadata.version " + level));
+        return Release.ofLevel(level)
+                .orElseThrow(() -> new CommandRefusedException("Unknown metadata.version " + level));
     }
 
     private static String name(String text) {
@@ -501,19 +508,20 @@ public final class StorageTool {
     private static int level(String text) {
         var parts = text.split("=", 2);
         if (parts.length != 2) {
-            throw new Refusal("Invalid feature format: " + text
+            throw new CommandRefusedException("Invalid feature format: " + text
                     + ". Expected format: 'feature=version' (e.g. 'group.version=1')");
         }
         try {
             return Short.parseShort(parts[1].trim());
         } catch (NumberFormatException e) {
-            throw new Refusal("Invalid version format: " + parts[1].trim() + " for feature " + parts[0].trim());
+            throw new CommandRefusedException(
+                    "Invalid version format: " + parts[1].trim() + " for feature " + parts[0].trim());
         }
     }
 
     private static void versionMapping(Parsed arguments, PrintStream out) {
         var text = arguments.last("release-version").orElse(Release.latest().name());
-        var release = Release.named(text).orElseThrow(() -> new Refusal(Release.unknown(text)));
+        var release = Release.named(text).orElseThrow(() -> new CommandRefusedException(Release.unknown(text)));
         out.println("metadata.version=" + release.level() + " (" + text + ")");
         for (var feature : Release.FEATURES) {
             out.println(feature + "=" + release.featureLevel(feature));
@@ -529,9 +537,10 @@ public final class StorageTool {
                 out.println(name + "=" + level + " (" + releaseOf(level).name() + ") has no dependencies.");
                 continue;
             }
-            int highest = Release.highestLevel(name).orElseThrow(() -> new Refusal("Unknown feature: " + name));
+            int highest = Release.highestLevel(name)
+                    .orElseThrow(() -> new CommandRefusedException("Unknown feature: " + name));
             if (level < 0 || level > highest) {
-                throw new Refusal("Feature level " + level + " is not supported for feature " + name);
+                throw new CommandRefusedException("Feature level " + level + " is not supported for feature " + name);
             }
             // This is the only dependency.
             if (name.equals(ELR) && level == 1) {

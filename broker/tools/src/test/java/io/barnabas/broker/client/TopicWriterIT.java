@@ -30,7 +30,7 @@ class TopicWriterIT {
                     false,
                     Compression.NONE,
                     0,
-                    Partitioner.only(0),
+                    RecordPartitioner.only(0),
                     new WriterSettings.Sizes(1_000, 1_000, 1_000),
                     new WriterSettings.Retries(Integer.MAX_VALUE, 100, 3_000, 3_000, 60_000));
             var failures = new ArrayList<ApiException>();

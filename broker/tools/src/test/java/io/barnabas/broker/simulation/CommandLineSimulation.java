@@ -9,7 +9,7 @@ import java.util.Map;
 
 import io.barnabas.broker.tool.cluster.ClusterTool;
 import io.barnabas.broker.tool.command.Commands;
-import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.TopicPartition;
@@ -85,7 +85,7 @@ class CommandLineSimulation {
         var platform = new SimulatedPlatform(time, new CommandProcess(time, out::println), site);
         int code;
         if (words.get(0).equals("cluster")) {
-            code = ClusterTool.run(rest, new Invocation(folder, folder, Map.of(), out, out, false), platform);
+            code = ClusterTool.run(rest, new LauncherInvocation(folder, folder, Map.of(), out, out, false), platform);
         } else if (Scripts.has(words.get(0))) {
             code = Scripts.run(words.get(0), rest, streams, platform);
         } else {

@@ -6,13 +6,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.protocol.wire.ApiMessage;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** One run of a command: its time, its output, and its steps, at each of which something may happen to it. */
-final class CommandProcess implements ClientClock, Output {
+final class CommandProcess implements ClientClock, CommandOutput {
     /** A command that needs longer hangs: each of its waits has a timeout. */
     private static final long LONGEST_MS = 600_000;
     /** How long a request of a killed command may still be on its way. */

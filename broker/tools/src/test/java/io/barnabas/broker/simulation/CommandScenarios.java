@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.CreateAclsRequest;
 import io.barnabas.protocol.message.DeleteAclsRequest;
@@ -128,7 +128,7 @@ final class CommandScenarios {
     static boolean lateWriteAtTheSource(MirrorRun run) {
         var place = run.runApplication(Map.of());
         var forgotten = run.producer(run.source);
-        run.writers = Writers.STOPPED;
+        run.writers = WriterExclusion.STOPPED;
         run.operator.start();
         run.moveAmongFaults();
         assertTrue(run.operator.findsAllWell() && run.operator.findsEqual(), "A false alarm");

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ProduceResponse;
@@ -35,7 +35,7 @@ final class MirrorRun {
     final Operator operator;
     final MirrorFaults faults;
     /** How the cut-over keeps producers from the source. */
-    Writers writers;
+    WriterExclusion writers;
 
     private Application application;
     private boolean knocks;
@@ -52,7 +52,7 @@ final class MirrorRun {
         ledger = new Ledger(target);
         operator = new Operator(time, source, target);
         faults = new MirrorFaults(events, source);
-        writers = events.chance(0.5) ? Writers.FENCED : Writers.STOPPED;
+        writers = events.chance(0.5) ? WriterExclusion.FENCED : WriterExclusion.STOPPED;
         operator.whenReading("the applications now", this::stopApplication);
         operator.whenReading("Applications can go on at the source", () -> {
             assertFalse(target.has(ORDERS, MirrorTopicState.MOVED), "Applications are sent back to a moved topic");
@@ -83,7 +83,7 @@ final class MirrorRun {
     /** Behind a fence, the producer goes on trying. */
     private void stopApplication() {
         application.stopReading();
-        if (writers != Writers.FENCED) {
+        if (writers != WriterExclusion.FENCED) {
             application.stopWriting();
         }
     }
@@ -156,7 +156,7 @@ final class MirrorRun {
 
     /** Moves the copy as it is, and gives up what the source has beyond it. */
     void force() {
-        writers = Writers.LOST;
+        writers = WriterExclusion.LOST;
         stopApplication();
         var committed = places().stream().collect(Collectors.toMap(place -> place, target::highWatermark));
         cutOver();
@@ -173,7 +173,7 @@ final class MirrorRun {
 
     /** Lets the applications go on at the target, and checks all that was promised. */
     void finish() {
-        boolean isForced = writers == Writers.LOST;
+        boolean isForced = writers == WriterExclusion.LOST;
         assertTrue(topics().allMatch(topic -> target.has(topic, MirrorTopicState.MOVED)), "A topic has not moved");
         if (!isForced) {
             time.passUpTo(300);

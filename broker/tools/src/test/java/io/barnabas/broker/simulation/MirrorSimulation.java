@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
-import io.barnabas.harness.Rotation;
+import io.barnabas.harness.RotationShare;
 import io.barnabas.harness.SeedRange;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +76,7 @@ class MirrorSimulation {
     void aMigrationLosesNothingWithManySeeds() {
         var outcomes = run(SeedRange.many(FEW + 1, MANY, FEW));
         // With the few new seeds of CI, a scenario may stay away by chance. The fixed seeds show that it arises.
-        if (Rotation.current().isEmpty()) {
+        if (RotationShare.current().isEmpty()) {
             assertScenariosArise(outcomes);
         }
     }

@@ -11,20 +11,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
-import io.barnabas.broker.tool.mirror.check.Depth;
-import io.barnabas.broker.tool.mirror.check.Verify;
-import io.barnabas.broker.tool.mirror.copy.Passwords;
-import io.barnabas.broker.tool.mirror.copy.Recopy;
-import io.barnabas.broker.tool.mirror.copy.Start;
+import io.barnabas.broker.tool.mirror.check.VerificationDepth;
+import io.barnabas.broker.tool.mirror.check.VerifyCommand;
+import io.barnabas.broker.tool.mirror.copy.MirrorStartCommand;
+import io.barnabas.broker.tool.mirror.copy.MirrorStatusCommand;
+import io.barnabas.broker.tool.mirror.copy.RecopyCommand;
+import io.barnabas.broker.tool.mirror.copy.ScramPasswordFile;
 import io.barnabas.broker.tool.mirror.copy.StartOptions;
-import io.barnabas.broker.tool.mirror.copy.Status;
 import io.barnabas.broker.tool.mirror.copy.SyncRuns;
-import io.barnabas.broker.tool.mirror.move.Cancel;
+import io.barnabas.broker.tool.mirror.move.CancelCommand;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.wire.ApiMessage;
 
@@ -80,48 +80,48 @@ final class Operator {
         var servers = source.machines().stream()
                 .map(machine -> "broker" + machine.nodeId() + ":9092")
                 .collect(Collectors.joining(","));
-        insist("start", migration -> new Start(migration).run(StartOptions.of(servers), true));
+        insist("start", migration -> new MirrorStartCommand(migration).run(StartOptions.of(servers), true));
     }
 
     void sync() {
         insist("sync", Operator::syncOnce);
     }
 
-    static void syncOnce(Migration migration) {
-        new SyncRuns(migration, Passwords.NONE).once(TopicChoice.ALL);
+    static void syncOnce(MirrorClusters migration) {
+        new SyncRuns(migration, ScramPasswordFile.NONE).once(TopicChoice.ALL);
     }
 
     void recopy(String topic) {
-        insist("recopy", migration -> new Recopy(migration).run(List.of(topic), true));
+        insist("recopy", migration -> new RecopyCommand(migration).run(List.of(topic), true));
     }
 
     void cancel() {
-        insist("cancel", migration -> new Cancel(migration).run(TopicChoice.ALL, true));
+        insist("cancel", migration -> new CancelCommand(migration).run(TopicChoice.ALL, true));
     }
 
-    static Consumer<Migration> cutOver(Writers writers) {
+    static Consumer<MirrorClusters> cutOver(WriterExclusion writers) {
         var options = new CutOverOptions(TopicChoice.ALL, writers, TIMEOUT_MS, true, Optional.of(true));
         return migration -> new CutOver(migration).run(options, true);
     }
 
     /** Whether {@code mirror status} ends with the exit code 0. */
     boolean findsAllWell() {
-        return answer("status", migration -> new Status(migration).show(TopicChoice.ALL));
+        return answer("status", migration -> new MirrorStatusCommand(migration).show(TopicChoice.ALL));
     }
 
     /** Whether {@code mirror verify --full} finds no difference. */
     boolean findsEqual() {
-        return answer("verify", migration -> new Verify(migration).run(TopicChoice.ALL, Depth.FULL));
+        return answer("verify", migration -> new VerifyCommand(migration).run(TopicChoice.ALL, VerificationDepth.FULL));
     }
 
-    private boolean answer(String name, Predicate<Migration> command) {
+    private boolean answer(String name, Predicate<MirrorClusters> command) {
         var answer = new AtomicBoolean();
         insist(name, migration -> answer.set(command.test(migration)));
         return answer.get();
     }
 
     /** Repeats a command until it succeeds. No fault of a machine may make it see a difference in the records. */
-    void insist(String name, Consumer<Migration> command) {
+    void insist(String name, Consumer<MirrorClusters> command) {
         for (int i = 0; i < ATTEMPTS; i++) {
             var failure = attempt(name, command);
             if (failure.isEmpty()) {
@@ -135,12 +135,12 @@ final class Operator {
     }
 
     /** Runs a command once, and returns why it has failed. */
-    Optional<String> attempt(String name, Consumer<Migration> command) {
+    Optional<String> attempt(String name, Consumer<MirrorClusters> command) {
         time.events().log("command: " + name);
         var process = new CommandProcess(time, this::read);
         Optional.ofNullable(plans.poll()).ifPresent(plan -> plan.accept(process));
         try {
-            command.accept(new Migration(
+            command.accept(new MirrorClusters(
                     new SimulatedClusterChannel(time, process, () -> target).client(process),
                     servers -> new SimulatedClusterChannel(time, process, () -> source).client(process),
                     process));

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
@@ -132,7 +132,7 @@ final class SourceScenarios {
         run.operator.start();
         var added = new TopicPartition(MirrorRun.ORDERS, run.source.cluster.partitionCount(MirrorRun.ORDERS));
         var producer = run.producer(run.source);
-        run.writers = Writers.STOPPED;
+        run.writers = WriterExclusion.STOPPED;
         run.operator.plan(CommandScenarios.atStep(run, CommandScenarios.STEPS_OF_SHORT_COMMAND * 2), command -> {
             run.source.addPartition(added.topic());
             producer.write(added, "first");

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +43,8 @@ class LauncherTest {
                     assertEquals(
                             1,
                             Launcher.run(
-                                    List.of(line.split(" ", -1)), new Invocation(dir, dir, Map.of(), to, to, false)));
+                                    List.of(line.split(" ", -1)),
+                                    new LauncherInvocation(dir, dir, Map.of(), to, to, false)));
                     assertTrue(text.toString(UTF_8).contains(sentence), () -> line + ": " + text.toString(UTF_8));
                 });
     }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Commands;
-import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
@@ -74,7 +74,7 @@ class NewUsersMistakesIT {
                     case "format" -> StorageTool.run(words, out, out);
                     case "config" -> Commands.run(words, streams);
                     case "kafka-acls" -> Scripts.run(words.get(0), words.subList(1, words.size()), streams);
-                    default -> Launcher.run(words, new Invocation(home, home, Map.of(), out, out, false));
+                    default -> Launcher.run(words, new LauncherInvocation(home, home, Map.of(), out, out, false));
                 };
         var text = bytes.toString(UTF_8);
         assertEquals(code, actual, text);

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.Reassignments;
+import io.barnabas.broker.client.ReassignmentAdmin;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialFeatures;
@@ -25,7 +25,7 @@ import io.barnabas.broker.format.DirectoryIdentity;
 import io.barnabas.broker.format.Release;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Commands;
-import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
@@ -94,7 +94,8 @@ class RemoteNodesIT {
         var words = List.of(named.split(" ", -1));
         int actual =
                 switch (words.get(0)) {
-                    case "cluster" -> Launcher.run(words, new Invocation(home, home, Map.of(), out, out, false));
+                    case "cluster" ->
+                        Launcher.run(words, new LauncherInvocation(home, home, Map.of(), out, out, false));
                     case "format" -> StorageTool.run(words, out, out);
                     default -> Commands.run(words, new Streams(InputStream.nullInputStream(), out, out, false));
                 };
@@ -157,7 +158,7 @@ class RemoteNodesIT {
                 moves.put(new TopicPartition("stuck" + i, 0), targets.get(i));
             }
             cluster.stop(5);
-            var reassignments = new Reassignments(client);
+            var reassignments = new ReassignmentAdmin(client);
             reassign(client, moves);
             // Taking this move back would delete a complete copy.
             await().atMost(PATIENCE)
@@ -200,7 +201,7 @@ class RemoteNodesIT {
             dead.forEach(cluster::stop);
             var moves = Map.of(
                     new TopicPartition("from8", 0), List.of(1, 9), new TopicPartition("from9", 0), List.of(1, 8));
-            var reassignments = new Reassignments(client);
+            var reassignments = new ReassignmentAdmin(client);
             reassign(client, moves);
             var underWay = reassignments.list();
 

@@ -1,8 +1,8 @@
 package io.barnabas.broker.tool;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.security.users.ScramRecords;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +22,7 @@ class ScramArgumentTest {
             """)
     void derivesTheKeysOfAPassword(String argument, String password, int iterations) {
         var record = ScramArgument.parse(argument);
-        var scram = Scram.ofType(record.mechanism()).orElseThrow();
+        var scram = ScramAlgorithm.ofType(record.mechanism()).orElseThrow();
         var salted = scram.saltedPassword(password, record.salt(), iterations);
 
         assertTrue(argument.contains(scram.mechanism()));
@@ -32,7 +32,8 @@ class ScramArgumentTest {
     @Test
     void takesASaltedPassword() {
         assertEquals(
-                ScramRecords.of(Scram.SHA_512, "alice", new byte[] {0x37, 0x71}, 8_192, new byte[] {0x60, 0x21}),
+                ScramRecords.of(
+                        ScramAlgorithm.SHA_512, "alice", new byte[] {0x37, 0x71}, 8_192, new byte[] {0x60, 0x21}),
                 ScramArgument.parse(
                         "SCRAM-SHA-512=[name=alice,iterations=8192,salt=\"N3E=\",saltedpassword=\"YCE=\"]"));
     }
@@ -55,8 +56,8 @@ class ScramArgumentTest {
             SCRAM-SHA-256=[name=a,password=hunter2,iterations=16385]  | must be <= 16384
             """)
     void explainsMistakesWithoutShowingThePassword(String argument, String explanation) {
-        var message =
-                assertThrows(Refusal.class, () -> ScramArgument.parse(argument)).getMessage();
+        var message = assertThrows(CommandRefusedException.class, () -> ScramArgument.parse(argument))
+                .getMessage();
 
         assertTrue(message.contains(explanation), message);
         assertFalse(message.contains("hunter2"), message);

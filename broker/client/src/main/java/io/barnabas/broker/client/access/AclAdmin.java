@@ -6,6 +6,13 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.CodedConstant;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 import io.barnabas.protocol.message.CreateAclsRequest;
 import io.barnabas.protocol.message.CreateAclsResponse;
 import io.barnabas.protocol.message.DeleteAclsRequest;
@@ -28,12 +35,12 @@ public final class AclAdmin {
     }
 
     /** The ACLs that a filter matches, sorted. */
-    public List<Acl> list(Acl filter) {
+    public List<AclBinding> list(AclBinding filter) {
         return listed((DescribeAclsResponse) cluster.apply(listing(filter)));
     }
 
     /** The request of {@link #list}, for callers that choose the broker. */
-    public static DescribeAclsRequest listing(Acl filter) {
+    public static DescribeAclsRequest listing(AclBinding filter) {
         return new DescribeAclsRequest()
                 .resourceTypeFilter(filter.resource().type().code())
                 .resourceNameFilter(filter.resource().name())
@@ -45,21 +52,21 @@ public final class AclAdmin {
     }
 
     /** The ACLs in a response, sorted. */
-    public static List<Acl> listed(DescribeAclsResponse response) {
+    public static List<AclBinding> listed(DescribeAclsResponse response) {
         Client.check(response.errorCode(), response.errorMessage());
-        List<Acl> acls = new ArrayList<>();
+        List<AclBinding> acls = new ArrayList<>();
         for (var found : response.resources()) {
             var resource = resource(found.resourceType(), found.resourceName(), found.patternType());
             found.acls()
                     .forEach(acl -> acls.add(
                             acl(resource, acl.principal(), acl.host(), acl.operation(), acl.permissionType())));
         }
-        acls.sort(Acl.ORDER);
+        acls.sort(AclBinding.ORDER);
         return acls;
     }
 
     /** Creates ACLs. One that exists already is no error. */
-    public void create(Collection<Acl> acls) {
+    public void create(Collection<AclBinding> acls) {
         var request = new CreateAclsRequest();
         acls.forEach(acl -> request.creations()
                 .add(new CreateAclsRequest.AclCreation()
@@ -75,7 +82,7 @@ public final class AclAdmin {
     }
 
     /** Deletes the ACLs that any of the filters matches, and returns them, sorted. */
-    public List<Acl> delete(Collection<Acl> filters) {
+    public List<AclBinding> delete(Collection<AclBinding> filters) {
         var request = new DeleteAclsRequest();
         filters.forEach(filter -> request.filters()
                 .add(new DeleteAclsRequest.DeleteAclsFilter()
@@ -87,7 +94,7 @@ public final class AclAdmin {
                         .operation(filter.operation().code())
                         .permissionType(filter.permission().code())));
         var response = (DeleteAclsResponse) cluster.apply(request);
-        List<Acl> deleted = new ArrayList<>();
+        List<AclBinding> deleted = new ArrayList<>();
         for (var result : response.filterResults()) {
             Client.check(result.errorCode(), result.errorMessage());
             for (var acl : result.matchingAcls()) {
@@ -96,20 +103,23 @@ public final class AclAdmin {
                 deleted.add(acl(resource, acl.principal(), acl.host(), acl.operation(), acl.permissionType()));
             }
         }
-        return deleted.stream().distinct().sorted(Acl.ORDER).toList();
+        return deleted.stream().distinct().sorted(AclBinding.ORDER).toList();
     }
 
     private static ResourcePattern resource(byte type, String name, byte patternType) {
         return new ResourcePattern(
-                Coded.find(ResourceType.values(), type), name, Coded.find(PatternType.values(), patternType));
+                CodedConstant.find(AclResourceType.values(), type),
+                name,
+                CodedConstant.find(PatternType.values(), patternType));
     }
 
-    private static Acl acl(ResourcePattern resource, String principal, String host, byte operation, byte permission) {
-        return new Acl(
+    private static AclBinding acl(
+            ResourcePattern resource, String principal, String host, byte operation, byte permission) {
+        return new AclBinding(
                 resource,
                 principal,
                 host,
-                Coded.find(Operation.values(), operation),
-                Coded.find(Permission.values(), permission));
+                CodedConstant.find(AclOperation.values(), operation),
+                CodedConstant.find(AclPermission.values(), permission));
     }
 }

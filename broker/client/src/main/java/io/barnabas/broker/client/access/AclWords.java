@@ -8,8 +8,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
+import io.barnabas.broker.text.TerminalEscapes;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 
 /** The words of {@code barnabas acl} for principals, operations, resources and hosts. What it prints, it also reads. A mistake throws IllegalArgumentException with a sentence. */
 public final class AclWords {
@@ -30,11 +36,11 @@ public final class AclWords {
      * @param operations with commas between them; "producer" and "consumer" stand for several
      * @param host "*", an address or a network; null gives filters for all hosts
      */
-    public static List<Acl> acls(
-            Permission permission, String user, String operations, List<String> resources, String host) {
+    public static List<AclBinding> acls(
+            AclPermission permission, String user, String operations, List<String> resources, String host) {
         var principal = principal(user);
         var from = host == null ? null : host(host);
-        List<Acl> acls = new ArrayList<>();
+        List<AclBinding> acls = new ArrayList<>();
         for (var word : resources) {
             var resource = resource(word);
             var named = items(operations)
@@ -44,13 +50,13 @@ public final class AclWords {
             if (named.isEmpty()) {
                 throw new IllegalArgumentException("A " + operations + " has no permissions on " + word + ".");
             }
-            named.forEach(operation -> acls.add(new Acl(resource, principal, from, operation, permission)));
+            named.forEach(operation -> acls.add(new AclBinding(resource, principal, from, operation, permission)));
         }
         return acls;
     }
 
     /** Whether a list of operations has the shorthand for a role. */
-    public static boolean has(String operations, Role role) {
+    public static boolean has(String operations, AclRole role) {
         return items(operations).anyMatch(role.name()::equalsIgnoreCase);
     }
 
@@ -58,12 +64,13 @@ public final class AclWords {
         return Stream.of(list.split(",", -1)).map(String::strip);
     }
 
-    private static Stream<Operation> operations(String word, ResourceType type, Permission permission) {
+    private static Stream<AclOperation> operations(String word, AclResourceType type, AclPermission permission) {
         // Both roles need DESCRIBE, so denying one of them must leave it to the other.
-        return Stream.of(Role.values())
+        return Stream.of(AclRole.values())
                 .filter(role -> has(word, role))
                 .findFirst()
-                .map(role -> role.operations(type).stream().limit(permission == Permission.DENY ? 1 : Long.MAX_VALUE))
+                .map(role ->
+                        role.operations(type).stream().limit(permission == AclPermission.DENY ? 1 : Long.MAX_VALUE))
                 .orElseGet(() -> Stream.of(operation(word, type)));
     }
 
@@ -78,10 +85,10 @@ public final class AclWords {
     }
 
     /** Reads an operation that resources of this type have, or "all". */
-    public static Operation operation(String word, ResourceType type) {
+    public static AclOperation operation(String word, AclResourceType type) {
         var known = type.operations().stream().map(AclWords::word).toList();
-        return Operation.named(word)
-                .filter(named -> named == Operation.ALL || type.operations().contains(named))
+        return AclOperation.named(word)
+                .filter(named -> named == AclOperation.ALL || type.operations().contains(named))
                 .orElseThrow(() -> new IllegalArgumentException("A " + word(type) + " has no operation " + word
                         + ". It has " + String.join(", ", known) + "."));
     }
@@ -91,7 +98,7 @@ public final class AclWords {
         String[] parts = word.split(":", 2);
         var type = type(parts[0]);
         var name = parts.length > 1 ? parts[1] : "";
-        if (type == ResourceType.CLUSTER) {
+        if (type == AclResourceType.CLUSTER) {
             if (!List.of("", ResourcePattern.CLUSTER.name()).contains(name)) {
                 throw new IllegalArgumentException("The cluster has no name. Write only \"cluster\".");
             }
@@ -107,7 +114,7 @@ public final class AclWords {
         var resource = name.length() > 1 && name.endsWith("*")
                 ? new ResourcePattern(type, name.substring(0, name.length() - 1), PatternType.PREFIXED)
                 : new ResourcePattern(type, name, PatternType.LITERAL);
-        if (type == ResourceType.TOPIC && !name.matches("[-\\w.]*\\*?")) {
+        if (type == AclResourceType.TOPIC && !name.matches("[-\\w.]*\\*?")) {
             // An ACL that denies such a name would look right and protect nothing.
             throw new IllegalArgumentException("No topic can have the name " + name
                     + ". A star counts only at the end, and each topic needs a word of its own.");
@@ -115,8 +122,8 @@ public final class AclWords {
         return resource;
     }
 
-    private static ResourceType type(String word) {
-        var types = Stream.of(ResourceType.values())
+    private static AclResourceType type(String word) {
+        var types = Stream.of(AclResourceType.values())
                 .filter(type -> !type.operations().isEmpty())
                 .toList();
         var words = types.stream().map(AclWords::word).toList();
@@ -142,7 +149,7 @@ public final class AclWords {
     /** Reads "*", an address or a network, and spells it as a broker compares it. */
     private static String host(String word) {
         int slash = word.indexOf('/');
-        return word.equals(Acl.WILDCARD)
+        return word.equals(AclBinding.WILDCARD)
                 ? word
                 : slash < 0
                         ? address(word).getHostAddress()
@@ -167,8 +174,8 @@ public final class AclWords {
     }
 
     /** The ACL on one line, such as "allow User:alice read topic:orders". */
-    public static String line(Acl acl) {
-        return Escapes.name(word(acl.permission()) + " " + acl.principal() + " " + word(acl.operation()) + " "
-                + word(acl.resource()) + (acl.host().equals(Acl.WILDCARD) ? "" : " from " + acl.host()));
+    public static String line(AclBinding acl) {
+        return TerminalEscapes.name(word(acl.permission()) + " " + acl.principal() + " " + word(acl.operation()) + " "
+                + word(acl.resource()) + (acl.host().equals(AclBinding.WILDCARD) ? "" : " from " + acl.host()));
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterUserScramCredentialsRequest;
@@ -32,8 +32,8 @@ public final class UserAdmin {
             this.user = user;
         }
 
-        public Changes set(Scram mechanism, String password, int iterations) {
-            byte[] salt = Scram.newSalt();
+        public Changes set(ScramAlgorithm mechanism, String password, int iterations) {
+            byte[] salt = ScramAlgorithm.newSalt();
             request.upsertions()
                     .add(new ScramCredentialUpsertion()
                             .name(user)
@@ -44,7 +44,7 @@ public final class UserAdmin {
             return this;
         }
 
-        public Changes delete(Scram mechanism) {
+        public Changes delete(ScramAlgorithm mechanism) {
             request.deletions().add(new ScramCredentialDeletion().name(user).mechanism(mechanism.type()));
             return this;
         }
@@ -55,27 +55,28 @@ public final class UserAdmin {
     }
 
     /** The mechanisms of each user with their iterations, in the order of the response. */
-    public Map<String, Map<Scram, Integer>> all() {
+    public Map<String, Map<ScramAlgorithm, Integer>> all() {
         // Null also means all, but Kafka then never answers a user who lacks the right.
         return describe(List.of());
     }
 
     /** The mechanisms of one user with their iterations; empty if there is no such user. */
-    public Map<Scram, Integer> mechanisms(String user) {
+    public Map<ScramAlgorithm, Integer> mechanisms(String user) {
         return describe(List.of(new DescribeUserScramCredentialsRequest.UserName().name(user)))
                 .getOrDefault(user, Map.of());
     }
 
-    private Map<String, Map<Scram, Integer>> describe(List<DescribeUserScramCredentialsRequest.UserName> users) {
+    private Map<String, Map<ScramAlgorithm, Integer>> describe(
+            List<DescribeUserScramCredentialsRequest.UserName> users) {
         DescribeUserScramCredentialsResponse response =
                 client.ask(new DescribeUserScramCredentialsRequest().users(users));
         Client.check(response.errorCode(), response.errorMessage());
-        Map<String, Map<Scram, Integer>> found = new LinkedHashMap<>();
+        Map<String, Map<ScramAlgorithm, Integer>> found = new LinkedHashMap<>();
         for (var result : response.results()) {
             if (result.errorCode() != ErrorCode.RESOURCE_NOT_FOUND.code()) {
                 Client.check(result.errorCode(), result.errorMessage());
-                Map<Scram, Integer> mechanisms = new LinkedHashMap<>();
-                result.credentialInfos().forEach(info -> Scram.ofType(info.mechanism())
+                Map<ScramAlgorithm, Integer> mechanisms = new LinkedHashMap<>();
+                result.credentialInfos().forEach(info -> ScramAlgorithm.ofType(info.mechanism())
                         .ifPresent(mechanism -> mechanisms.put(mechanism, info.iterations())));
                 found.put(result.user(), mechanisms);
             }

@@ -46,7 +46,8 @@ public final class ClientSecurity implements AutoCloseable {
     }
 
     private static ClientMechanism mechanismOf(SecuritySettings settings) {
-        return Mechanisms.of(settings.text("sasl.mechanism").orElse("GSSAPI"), settings, Jaas.ofClient(settings));
+        return ClientMechanisms.of(
+                settings.text("sasl.mechanism").orElse("GSSAPI"), settings, JaasLookup.ofClient(settings));
     }
 
     /**
@@ -55,7 +56,7 @@ public final class ClientSecurity implements AutoCloseable {
      * @param name PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512
      */
     public ClientSecurity withPassword(String name, String user, String password) {
-        return new ClientSecurity(tls, Mechanisms.withPassword(name, user, password, false));
+        return new ClientSecurity(tls, ClientMechanisms.withPassword(name, user, password, false));
     }
 
     /** The same TLS, or none, with a login by OAUTHBEARER. */

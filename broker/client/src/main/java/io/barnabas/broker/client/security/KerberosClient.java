@@ -9,32 +9,32 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 
 /** Logs in with a Kerberos ticket (RFC 4752). The broker must prove who it is too. */
 public final class KerberosClient implements ClientMechanism {
     private final String service;
-    private final Renewal<Subject> ticket;
+    private final CredentialRenewal<Subject> ticket;
 
-    private KerberosClient(String service, Renewal<Subject> ticket) {
+    private KerberosClient(String service, CredentialRenewal<Subject> ticket) {
         this.service = service;
         this.ticket = ticket;
     }
 
     /** Checks the settings. The KDC is not asked before the first login, so a node can start without it. */
     public static ClientMechanism of(SecuritySettings settings, JaasEntry jaas) {
-        var own = settings.ofMechanism(Kerberos.MECHANISM);
-        Kerberos.checkLoginClasses(own);
+        var own = settings.ofMechanism(KerberosSupport.MECHANISM);
+        KerberosSupport.checkLoginClasses(own);
         KafkaClasses.named(own, "sasl.client.callback.handler.class", "kerberos.KerberosClientCallbackHandler");
-        var service = Kerberos.serviceName(own, jaas);
-        var backoff = Renewal.backoff(own, "sasl.login");
+        var service = KerberosSupport.serviceName(own, jaas);
+        var backoff = CredentialRenewal.backoff(own, "sasl.login");
         return new KerberosClient(
-                service, new Renewal<>("the Kerberos ticket", new KerberosTickets(own, jaas), backoff));
+                service, new CredentialRenewal<>("the Kerberos ticket", new KerberosTickets(own, jaas), backoff));
     }
 
     @Override
     public String name() {
-        return Kerberos.MECHANISM;
+        return KerberosSupport.MECHANISM;
     }
 
     @Override
@@ -43,7 +43,7 @@ public final class KerberosClient implements ClientMechanism {
         // Principals have names. As in Kafka's client, only an IP address is looked up.
         var name = InetAddress.getByName(host).getHostName();
         var client = Sasl.createSaslClient(
-                new String[] {Kerberos.MECHANISM}, null, service, name, Map.of(Sasl.SERVER_AUTH, "true"), null);
+                new String[] {KerberosSupport.MECHANISM}, null, service, name, Map.of(Sasl.SERVER_AUTH, "true"), null);
         if (client == null) {
             throw new IOException("This Java runtime lacks the module jdk.security.jgss, which GSSAPI needs.");
         }
@@ -57,10 +57,10 @@ public final class KerberosClient implements ClientMechanism {
             return null;
         }
         try {
-            var response = Kerberos.callAs(subject, () -> client.evaluateChallenge(challenge));
+            var response = KerberosSupport.callAs(subject, () -> client.evaluateChallenge(challenge));
             return response == null ? new byte[0] : response;
         } catch (SaslException | RuntimeException e) {
-            var reason = Escapes.name(Kerberos.reasonOf(e));
+            var reason = TerminalEscapes.name(KerberosSupport.reasonOf(e));
             throw new IOException("The Kerberos login at " + broker + " failed (" + reason + ").", e);
         }
     }

@@ -10,10 +10,10 @@ import javax.security.auth.kerberos.KerberosTicket;
 import javax.security.auth.login.LoginException;
 
 import com.sun.security.auth.module.Krb5LoginModule;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 
 /** Gets a ticket-granting ticket with a keytab or from a ticket cache, and a later one each time it is asked again. */
-final class KerberosTickets implements Renewal.Source<Subject> {
+final class KerberosTickets implements CredentialRenewal.Source<Subject> {
     private static final long LEAST_RENEWAL_MS = 1000;
 
     private final Map<String, String> options;
@@ -39,13 +39,13 @@ final class KerberosTickets implements Renewal.Source<Subject> {
     }
 
     KerberosTickets(SecuritySettings settings, JaasEntry jaas) {
-        usesCache = Kerberos.isOn(jaas, "useTicketCache");
-        usesKeytab = Kerberos.isOn(jaas, "useKeyTab");
+        usesCache = KerberosSupport.isOn(jaas, "useTicketCache");
+        usesKeytab = KerberosSupport.isOn(jaas, "useKeyTab");
         if (!usesCache && !usesKeytab) {
             throw new SettingsException("GSSAPI needs the JAAS option useKeyTab=true or useTicketCache=true.");
         }
         if (!usesCache) {
-            Kerberos.withKeytab(jaas);
+            KerberosSupport.withKeytab(jaas);
         }
         options = new HashMap<>(jaas.options());
         options.putAll(Map.of("doNotPrompt", "true", "isInitiator", "true", "storeKey", "false"));
@@ -55,7 +55,7 @@ final class KerberosTickets implements Renewal.Source<Subject> {
     }
 
     @Override
-    public Renewal.Lease<Subject> fetch() throws IOException {
+    public CredentialRenewal.Lease<Subject> fetch() throws IOException {
         latest = latest != null && usesCache ? afterCached(latest) : logIn(options);
         long now = System.currentTimeMillis();
         long start = latest.startMs();
@@ -64,7 +64,7 @@ final class KerberosTickets implements Renewal.Source<Subject> {
         if (renewInMs <= 0 || now + minPeriodMs < end) {
             renewInMs = Math.max(renewInMs, minPeriodMs);
         }
-        return new Renewal.Lease<>(latest.subject(), Math.max(LEAST_RENEWAL_MS, renewInMs), end);
+        return new CredentialRenewal.Lease<>(latest.subject(), Math.max(LEAST_RENEWAL_MS, renewInMs), end);
     }
 
     /** The cache has a later ticket only if somebody has run kinit. Else the KDC is asked, with no other program. */
@@ -126,6 +126,6 @@ final class KerberosTickets implements Renewal.Source<Subject> {
     }
 
     private static String reason(Exception failure) {
-        return Escapes.name(Kerberos.reasonOf(failure));
+        return TerminalEscapes.name(KerberosSupport.reasonOf(failure));
     }
 }

@@ -77,7 +77,7 @@ public final class KeyStores {
         return identitiesIn(store);
     }
 
-    private static Identity identity(Pem key, Pem certificates, SecuritySettings settings) {
+    private static Identity identity(PemContent key, PemContent certificates, SecuritySettings settings) {
         var chain = certificates.certificates();
         var algorithm = chain.get(0).getPublicKey().getAlgorithm();
         return new Identity(
@@ -156,7 +156,7 @@ public final class KeyStores {
         var store = StoreSettings.ofTrust(settings);
         var inline = store.inline("certificates");
         if (inline.isPresent() || !store.hasFile()) {
-            return inline.map(Pem::certificates);
+            return inline.map(PemContent::certificates);
         }
         if (store.isPem()) {
             return Optional.of(store.pemFile().certificates());

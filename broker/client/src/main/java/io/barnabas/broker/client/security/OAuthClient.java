@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -73,8 +73,9 @@ public final class OAuthClient implements ClientMechanism {
         var text = new StringBuilder();
         new TreeMap<>(byName).forEach((name, value) -> {
             if (!name.matches("[A-Za-z]+") || name.equals("auth") || !value.matches("[ -~\t\r\n]+")) {
-                throw new SettingsException("The extension " + Escapes.name(name) + " in the JAAS options needs a name"
-                        + " of letters other than auth, and a value of printable ASCII characters.");
+                throw new SettingsException(
+                        "The extension " + TerminalEscapes.name(name) + " in the JAAS options needs a name"
+                                + " of letters other than auth, and a value of printable ASCII characters.");
             }
             text.append(name).append('=').append(value).append(SEPARATOR);
         });

@@ -15,7 +15,7 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.broker.text.TextReader;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -143,7 +143,7 @@ public final class OAuthUrl {
             }
         } catch (IOException e) {
             var reason = e.getClass().getSimpleName() + ": " + e.getMessage();
-            throw new IOException("The request to " + this + " failed (" + Escapes.name(reason) + ").", e);
+            throw new IOException("The request to " + this + " failed (" + TerminalEscapes.name(reason) + ").", e);
         } finally {
             http.disconnect();
         }

@@ -2,7 +2,7 @@ package io.barnabas.broker.client.security;
 
 import java.io.IOException;
 
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ErrorCode;
 
 /**
@@ -50,7 +50,7 @@ public final class RefusalException extends IOException {
 
     private static String quoted(String text) {
         int end = Math.min(MAX_QUOTED_CHARS, text.length() - (text.endsWith(".") ? 1 : 0));
-        return Escapes.name(text.substring(0, end));
+        return TerminalEscapes.name(text.substring(0, end));
     }
 
     public Kind kind() {

@@ -22,7 +22,7 @@ final class ScramClient implements ClientMechanism {
     /** No channel binding, and no other identity. */
     private static final String HEADER = "n,,";
 
-    private final Scram scram;
+    private final ScramAlgorithm scram;
     private final String user;
     private final String password;
     private final boolean isToken;
@@ -34,11 +34,11 @@ final class ScramClient implements ClientMechanism {
     private record Salted(String salt, int iterations, byte[] password) {}
 
     /** @param isToken whether the user is the id of a delegation token, and the password its HMAC */
-    ScramClient(Scram scram, String user, String password, boolean isToken) {
-        this(scram, user, password, isToken, () -> HexFormat.of().formatHex(Scram.newSalt()));
+    ScramClient(ScramAlgorithm scram, String user, String password, boolean isToken) {
+        this(scram, user, password, isToken, () -> HexFormat.of().formatHex(ScramAlgorithm.newSalt()));
     }
 
-    ScramClient(Scram scram, String user, String password, boolean isToken, Supplier<String> nonces) {
+    ScramClient(ScramAlgorithm scram, String user, String password, boolean isToken, Supplier<String> nonces) {
         this.scram = scram;
         this.user = user;
         this.password = password;
@@ -115,9 +115,9 @@ final class ScramClient implements ClientMechanism {
                 throw new IOException("The broker's answer belongs to another login.");
             }
             int iterations = Integer.parseInt(parts.group(3));
-            if (iterations < Scram.MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
+            if (iterations < ScramAlgorithm.MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
                 throw new IOException("The broker asks for " + iterations + " iterations, and the limits are "
-                        + Scram.MIN_ITERATIONS + " and " + MAX_ITERATIONS + ".");
+                        + ScramAlgorithm.MIN_ITERATIONS + " and " + MAX_ITERATIONS + ".");
             }
             var key = saltedPassword(parts.group(2), iterations);
             var last = "c=" + Base64.getEncoder().encodeToString(HEADER.getBytes(UTF_8)) + ",r=" + parts.group(1);

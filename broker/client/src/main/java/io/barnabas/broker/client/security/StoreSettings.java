@@ -62,7 +62,7 @@ record StoreSettings(SecuritySettings settings, String prefix) {
     }
 
     /** The PEM text that the settings have under a key, in place of a file. */
-    Optional<Pem> inline(String suffix) {
+    Optional<PemContent> inline(String suffix) {
         return text(suffix).map(text -> {
             if (!isPem()) {
                 throw new SettingsException(nameOf(suffix) + " needs " + nameOf("type") + "=PEM.");
@@ -75,16 +75,16 @@ record StoreSettings(SecuritySettings settings, String prefix) {
         });
     }
 
-    Pem pemFile() {
+    PemContent pemFile() {
         return pem(new String(read(), StandardCharsets.ISO_8859_1), file());
     }
 
-    private Pem pem(String text, String source) {
+    private PemContent pem(String text, String source) {
         if (text("password").isPresent()) {
             throw new SettingsException("Remove " + nameOf("password")
                     + ": a PEM store has no password. That of an encrypted private key is ssl.key.password.");
         }
-        return new Pem(text, source);
+        return new PemContent(text, source);
     }
 
     /**

@@ -22,7 +22,7 @@ final class TokenEndpoint implements TokenSource {
     private final RenewalWindow window;
     private final long minPeriodMs;
     private final long bufferMs;
-    private final Renewal<String> renewal;
+    private final CredentialRenewal<String> renewal;
 
     private interface Request {
         OAuthUrl.Response send() throws IOException;
@@ -36,7 +36,7 @@ final class TokenEndpoint implements TokenSource {
         if (assertionIsGrant) {
             var grant = "grant_type=" + encode("urn:ietf:params:oauth:grant-type:jwt-bearer");
             request = withAssertion(settings, grant + field("scope", scope), "assertion");
-        } else if (Assertions.areConfigured(settings)) {
+        } else if (ClientAssertions.areConfigured(settings)) {
             var type = "&client_assertion_type=" + encode("urn:ietf:params:oauth:client-assertion-type:jwt-bearer");
             var form = CLIENT_CREDENTIALS + field("client_id", id) + field("scope", scope) + type;
             request = withAssertion(settings, form, "client_assertion");
@@ -51,7 +51,8 @@ final class TokenEndpoint implements TokenSource {
         window = RenewalWindow.of(settings, "sasl.login.refresh.window.factor", "sasl.login.refresh.window.jitter");
         minPeriodMs = 1000 * settings.number("sasl.login.refresh.min.period.seconds", 60);
         bufferMs = 1000 * settings.number("sasl.login.refresh.buffer.seconds", 300);
-        renewal = new Renewal<>("the OAuth token", this::fetch, Renewal.backoff(settings, "sasl.login"));
+        renewal = new CredentialRenewal<>(
+                "the OAuth token", this::fetch, CredentialRenewal.backoff(settings, "sasl.login"));
     }
 
     private static SettingsException missing(String key, String option) {
@@ -59,7 +60,7 @@ final class TokenEndpoint implements TokenSource {
     }
 
     private Request withAssertion(SecuritySettings settings, String form, String field) {
-        var assertions = new Assertions(settings);
+        var assertions = new ClientAssertions(settings);
         return () -> url.call(Map.of(), form + "&" + field + "=" + encode(assertions.next()));
     }
 
@@ -81,9 +82,9 @@ final class TokenEndpoint implements TokenSource {
         return URLEncoder.encode(text, UTF_8);
     }
 
-    private Renewal.Lease<String> fetch() throws IOException {
+    private CredentialRenewal.Lease<String> fetch() throws IOException {
         var response = request.send();
-        var members = Jwt.object(response.body()).orElse(Map.of());
+        var members = JsonWebTokens.object(response.body()).orElse(Map.of());
         if (response.status() / 100 != 2) {
             // Only the code is shown, because a server's description can repeat the request.
             var code = members.get("error") instanceof String text && text.matches("[a-z_]{1,40}") ? ", " + text : "";
@@ -95,14 +96,15 @@ final class TokenEndpoint implements TokenSource {
                 .findFirst()
                 .orElseThrow(() -> new IOException("The response of " + url + " has no access_token."));
         long now = System.currentTimeMillis();
-        long lifetimeMs = Jwt.expiresAtMs(token)
+        long lifetimeMs = JsonWebTokens.expiresAtMs(token)
                 .filter(end -> end > now)
                 .map(end -> end - now)
-                .or(() -> Jwt.millis(members.get("expires_in")))
+                .or(() -> JsonWebTokens.millis(members.get("expires_in")))
                 .filter(ms -> ms > 0)
                 .map(ms -> Math.min(ms, Long.MAX_VALUE - now))
                 .orElse(minPeriodMs);
-        return new Renewal.Lease<>(token, Math.max(LEAST_RENEWAL_MS, renewInMs(lifetimeMs)), now + lifetimeMs);
+        return new CredentialRenewal.Lease<>(
+                token, Math.max(LEAST_RENEWAL_MS, renewInMs(lifetimeMs)), now + lifetimeMs);
     }
 
     private long renewInMs(long lifetimeMs) {

@@ -51,6 +51,6 @@ final class UnsignedTokens implements TokenSource {
         double now = System.currentTimeMillis() / 1000.0;
         all.put("iat", now);
         all.put("exp", now + lifetimeSeconds);
-        return Jwt.content(Map.of("alg", "none"), all) + ".";
+        return JsonWebTokens.content(Map.of("alg", "none"), all) + ".";
     }
 }

@@ -18,7 +18,7 @@ class ScramClientTest {
     private static final String CHALLENGE = "r=" + BOTH_NONCES + ",s=" + SALT + ",i=4096";
 
     private static ClientMechanism.Dialog begun() throws IOException {
-        var dialog = new ScramClient(Scram.SHA_256, "user", "pencil", false, () -> NONCE).begin("host");
+        var dialog = new ScramClient(ScramAlgorithm.SHA_256, "user", "pencil", false, () -> NONCE).begin("host");
         assertEquals("n,,n=user,r=" + NONCE, respond(dialog, ""));
         return dialog;
     }
@@ -79,7 +79,7 @@ class ScramClientTest {
 
     @Test
     void namesAreEscapedAndTokensAnnounced() throws IOException {
-        var dialog = new ScramClient(Scram.SHA_512, "a=b,c", "hmac", true, () -> NONCE).begin("host");
+        var dialog = new ScramClient(ScramAlgorithm.SHA_512, "a=b,c", "hmac", true, () -> NONCE).begin("host");
         assertEquals("n,,n=a=3Db=2Cc,r=" + NONCE + ",tokenauth=true", respond(dialog, ""));
     }
 }

@@ -147,7 +147,7 @@ public final class Regexes {
         builder.effect(new RegexesWanted(group.id(), regexes, topics.get(), caller));
     }
 
-    /** See {@link ConsumerProtocol#resolve}. */
+    /** See {@link ConsumerGroupProtocol#resolve}. */
     void resolve(RegexesWanted wanted, Map<String, Set<String>> matches, DecisionBuilder builder) {
         if (!(groups.find(wanted.groupId()) instanceof ConsumerGroup group) || !group.isRegexRefreshDue()) {
             return;

@@ -8,7 +8,7 @@ import io.barnabas.broker.coordinator.group.topics.Topics;
 
 /**
  * A consumer group must know which topics its regular expressions match. The answer goes to {@link
- * ConsumerProtocol#resolve}.
+ * ConsumerGroupProtocol#resolve}.
  *
  * @param caller the client whose heartbeat caused this. Only topics that it may see count. As in Kafka, the other
  *     members get the same topics

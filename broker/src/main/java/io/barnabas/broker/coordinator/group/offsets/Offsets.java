@@ -10,11 +10,11 @@ import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Pending;
 import io.barnabas.broker.coordinator.group.records.GroupRecords;
 import io.barnabas.broker.coordinator.group.state.Caller;
-import io.barnabas.broker.coordinator.group.state.Commit;
 import io.barnabas.broker.coordinator.group.state.CommittedOffset;
 import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupConfig;
 import io.barnabas.broker.coordinator.group.state.Groups;
+import io.barnabas.broker.coordinator.group.state.OffsetCommitAttempt;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.OffsetCommitRequest;
@@ -57,7 +57,8 @@ public final class Offsets {
         var group = groups.find(request.groupId());
         var error = group == null
                 ? checkMissing(caller, request)
-                : group.checkCommit(new Commit(request, caller.apiVersion() >= FIRST_VERSION_WITH_EPOCHS, false, fits));
+                : group.checkCommit(new OffsetCommitAttempt(
+                        request, caller.apiVersion() >= FIRST_VERSION_WITH_EPOCHS, false, fits));
         if (error != ErrorCode.NONE) {
             builder.reply(pending, refused(request, error));
             return;
@@ -209,7 +210,7 @@ public final class Offsets {
         if (group.keepsOffsets() && generation <= NO_GENERATION && (namesNoMember || group.isEmpty())) {
             return ErrorCode.NONE;
         }
-        return group.checkCommit(new Commit(request, true, true, fits));
+        return group.checkCommit(new OffsetCommitAttempt(request, true, true, fits));
     }
 
     /** A response with the same error for all partitions of a request. */

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.Pending;
-import io.barnabas.broker.coordinator.group.share.Initializations.Start;
+import io.barnabas.broker.coordinator.group.share.ShareStateInitializer.Start;
 import io.barnabas.broker.coordinator.group.share.StateWork.Failure;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
@@ -37,9 +37,9 @@ final class ShareAdministration {
 
     private final ShardParts parts;
 
-    private final Initializations initializations;
+    private final ShareStateInitializer initializations;
 
-    ShareAdministration(ShardParts parts, Initializations initializations) {
+    ShareAdministration(ShardParts parts, ShareStateInitializer initializations) {
 
         this.parts = parts;
         this.initializations = initializations;

@@ -10,9 +10,9 @@ import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.state.Alarm;
-import io.barnabas.broker.coordinator.group.state.Commit;
 import io.barnabas.broker.coordinator.group.state.GroupCounts.Count;
 import io.barnabas.broker.coordinator.group.state.ModernGroup;
+import io.barnabas.broker.coordinator.group.state.OffsetCommitAttempt;
 import io.barnabas.broker.coordinator.group.state.StateCount;
 import io.barnabas.protocol.ErrorCode;
 
@@ -177,7 +177,7 @@ final class ShareGroup extends ModernGroup<ShareMember> {
     }
 
     @Override
-    public ErrorCode checkCommit(Commit commit) {
+    public ErrorCode checkCommit(OffsetCommitAttempt commit) {
         return ErrorCode.GROUP_ID_NOT_FOUND;
     }
 }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.broker.coordinator.DecisionBuilder;
-import io.barnabas.broker.coordinator.group.share.Initializations.Start;
+import io.barnabas.broker.coordinator.group.share.ShareStateInitializer.Start;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.Cause;
 import io.barnabas.broker.coordinator.group.state.ConsumerGroupConfig.Pace;
@@ -32,10 +32,13 @@ final class ShareHeartbeats {
     private final ShardParts parts;
     private final ShareGroupConfig config;
     private final ShareRebalances rebalances;
-    private final Initializations initializations;
+    private final ShareStateInitializer initializations;
 
     ShareHeartbeats(
-            ShardParts parts, ShareGroupConfig config, ShareRebalances rebalances, Initializations initializations) {
+            ShardParts parts,
+            ShareGroupConfig config,
+            ShareRebalances rebalances,
+            ShareStateInitializer initializations) {
         this.parts = parts;
         this.config = config;
         this.rebalances = rebalances;
@@ -190,7 +193,7 @@ final class ShareHeartbeats {
         } else if (group.targetEpoch() >= group.generation() && !ShareRebalances.isTargetComplete(group, topics)) {
             rebalances.begin(group, topics, Cause.TOPICS_CHANGED, "partitions were initialized", builder);
         }
-        var missing = Initializations.missing(group, topics);
+        var missing = ShareStateInitializer.missing(group, topics);
         if (missing.isEmpty()) {
             group.checkedVersion(topics.changeVersion());
         }

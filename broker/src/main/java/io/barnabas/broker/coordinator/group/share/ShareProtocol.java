@@ -38,7 +38,7 @@ public final class ShareProtocol implements GroupProtocol {
     private final ShareGroupConfig config;
     private final ShareReplay replay;
     private final ShareRebalances rebalances;
-    private final Initializations initializations;
+    private final ShareStateInitializer initializations;
     private final ShareHeartbeats heartbeats;
     private final ShareAdministration administration;
     private final Deadlines.Deadline<Alarm> sweep;
@@ -51,7 +51,7 @@ public final class ShareProtocol implements GroupProtocol {
         this.config = config;
         this.replay = new ShareReplay(parts.groups(), parts.deadlines());
         this.rebalances = new ShareRebalances(parts);
-        this.initializations = new Initializations(parts);
+        this.initializations = new ShareStateInitializer(parts);
         this.heartbeats = new ShareHeartbeats(parts, config, rebalances, initializations);
         this.administration = new ShareAdministration(parts, initializations);
         this.sweep = parts.deadlines().timer("share sweep", new SweepDue());

@@ -20,8 +20,7 @@ import io.barnabas.protocol.message.SyncGroupResponse;
 
 /**
  * A group of the classic protocol (KIP-62, 345, 394, 559): one of its members, the leader, assigns the partitions. This
- * class holds the group's state and the requests that wait. {@link ClassicMembers} holds its members, and {@code
- * Rebalance} decides when the group moves on.
+ * class holds the group's state and the requests that wait. {@link ClassicMembers} holds its members, and {@code Rebalance} decides when the group moves on.
  */
 public final class ClassicGroup implements Group {
     static final String TYPE = "classic";
@@ -402,7 +401,7 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
-    public ErrorCode checkCommit(Commit commit) {
+    public ErrorCode checkCommit(OffsetCommitAttempt commit) {
         return MemberChecks.commit(this, commit);
     }
 

@@ -406,7 +406,7 @@ public final class ConsumerGroup extends ModernGroup<ConsumerMember> {
     }
 
     @Override
-    public ErrorCode checkCommit(Commit commit) {
+    public ErrorCode checkCommit(OffsetCommitAttempt commit) {
         return MemberChecks.commit(this, commit);
     }
 

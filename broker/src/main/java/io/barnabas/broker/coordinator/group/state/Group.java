@@ -61,7 +61,7 @@ public interface Group {
     }
 
     /** Returns why offsets may not be committed, or NONE. */
-    ErrorCode checkCommit(Commit commit);
+    ErrorCode checkCommit(OffsetCommitAttempt commit);
 
     /** Called when an OffsetCommit outside of a transaction has passed {@link #checkCommit}. */
     default void committed(String memberId, DecisionBuilder builder) {}

@@ -7,7 +7,7 @@ final class MemberChecks {
     private MemberChecks() {}
 
     /** In a transaction, the state of the group does not matter. */
-    static ErrorCode commit(ClassicGroup group, Commit commit) {
+    static ErrorCode commit(ClassicGroup group, OffsetCommitAttempt commit) {
         var request = commit.request();
         int generation = request.generationIdOrMemberEpoch();
         if (generation < 0 && group.isIn(GroupState.EMPTY)) {
@@ -34,7 +34,7 @@ final class MemberChecks {
      * A commit with the member's current epoch is valid for all partitions. A commit with an older epoch is valid for
      * the partitions that the member has had since that epoch.
      */
-    static ErrorCode commit(ConsumerGroup group, Commit commit) {
+    static ErrorCode commit(ConsumerGroup group, OffsetCommitAttempt commit) {
         var request = commit.request();
         int epoch = request.generationIdOrMemberEpoch();
         if (epoch < 0 && group.isEmpty()) {

@@ -42,9 +42,9 @@ final class DescriptionStore {
     Refusal update(StreamsGroupTopologyDescriptionUpdateRequest request) {
         var found = groups.find(request.groupId());
         if (!(found instanceof StreamsGroup group)) {
-            return Admission.noSuchGroup(request.groupId(), found);
+            return HeartbeatAdmission.noSuchGroup(request.groupId(), found);
         } else if (group.member(request.memberId()) == null) {
-            return Admission.unknownMember(request.groupId(), request.memberId());
+            return HeartbeatAdmission.unknownMember(request.groupId(), request.memberId());
         } else if (group.topology() == null || group.topology().epoch() != request.topologyEpoch()) {
             return new Refusal(
                     ErrorCode.INVALID_REQUEST,

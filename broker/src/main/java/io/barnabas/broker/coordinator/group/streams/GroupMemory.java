@@ -1,6 +1,6 @@
 package io.barnabas.broker.coordinator.group.streams;
 
-import io.barnabas.broker.coordinator.group.streams.topology.Layout;
+import io.barnabas.broker.coordinator.group.streams.topology.ConfiguredTopology;
 import io.barnabas.protocol.pacing.ExponentialBackoff;
 
 /** What the coordinator knows about a streams group beyond its records. A new coordinator learns it again. */
@@ -8,7 +8,7 @@ final class GroupMemory {
     private static final ExponentialBackoff REMINDERS = new ExponentialBackoff(30_000, 3_600_000);
 
     /** Null until a heartbeat has computed it. */
-    Layout layout;
+    ConfiguredTopology layout;
 
     /** The hash and the version of the topics for which {@link #layout} was computed. */
     long layoutHash;

@@ -8,10 +8,10 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.coordinator.DecisionBuilder;
 import io.barnabas.broker.coordinator.group.state.Caller;
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.broker.coordinator.group.streams.topology.Status;
-import io.barnabas.broker.coordinator.group.streams.topology.Topology;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
+import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
+import io.barnabas.broker.coordinator.group.streams.topology.HeartbeatStatus;
+import io.barnabas.broker.coordinator.group.streams.topology.StreamsTopology;
 import io.barnabas.broker.coordinator.group.topics.Topics;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
@@ -45,11 +45,13 @@ final class HeartbeatAnswer {
     }
 
     void addTasks() {
-        response.activeTasks(ids(Role.ACTIVE)).standbyTasks(ids(Role.STANDBY)).warmupTasks(ids(Role.WARMUP));
+        response.activeTasks(ids(TaskRole.ACTIVE))
+                .standbyTasks(ids(TaskRole.STANDBY))
+                .warmupTasks(ids(TaskRole.WARMUP));
     }
 
-    private List<TaskIds> ids(Role role) {
-        return Task.bySubtopology(
+    private List<TaskIds> ids(TaskRole role) {
+        return StreamsTask.bySubtopology(
                 role.in(member.progress().assigned()),
                 (id, partitions) -> new TaskIds().subtopologyId(id).partitions(partitions));
     }
@@ -70,19 +72,19 @@ final class HeartbeatAnswer {
                         .userEndpoint(new Endpoint()
                                 .host(one.profile().endpoint().host())
                                 .port(one.profile().endpoint().port()))
-                        .activePartitions(partitions(one, Role.ACTIVE, topics))
-                        .standbyPartitions(partitions(one, Role.STANDBY, topics)))
+                        .activePartitions(partitions(one, TaskRole.ACTIVE, topics))
+                        .standbyPartitions(partitions(one, TaskRole.STANDBY, topics)))
                 .toList();
         if (!sameEpoch || !endpoints.isEmpty()) {
             response.partitionsByUserEndpoint(endpoints);
         }
     }
 
-    private List<TopicPartition> partitions(StreamsMember owner, Role role, Topics topics) {
+    private List<TopicPartition> partitions(StreamsMember owner, TaskRole role, Topics topics) {
         var found = new ArrayList<TopicPartition>();
-        for (var tasks : Task.bySubtopology(role.in(owner.progress().assigned()), Map::entry)) {
+        for (var tasks : StreamsTask.bySubtopology(role.in(owner.progress().assigned()), Map::entry)) {
             var subtopology = group.topology().subtopology(tasks.getKey());
-            for (String name : new HashSet<>(subtopology == null ? List.of() : Topology.inputsOf(subtopology))) {
+            for (String name : new HashSet<>(subtopology == null ? List.of() : StreamsTopology.inputsOf(subtopology))) {
                 // A subtopology has as many tasks as its widest topic has partitions.
                 var topic = topics.byName(name);
                 var existing = tasks.getValue().stream()
@@ -101,26 +103,27 @@ final class HeartbeatAnswer {
         var memory = group.memory();
         var all = new ArrayList<StreamsGroupHeartbeatResponse.Status>();
         if (isStale()) {
-            all.add(Status.STALE_TOPOLOGY.saying("The member's topology epoch "
+            all.add(HeartbeatStatus.STALE_TOPOLOGY.saying("The member's topology epoch "
                     + member.profile().topologyEpoch() + " is behind the group's topology epoch "
                     + group.topology().epoch() + "."));
         }
         if (delay != null) {
-            all.add(Status.ASSIGNMENT_DELAYED.saying(delay));
+            all.add(HeartbeatStatus.ASSIGNMENT_DELAYED.saying(delay));
         }
         if (!memory.layout.isReady()) {
             all.add(memory.layout.trouble().saying(memory.layout.detail()));
         }
         if (memory.shutdownBy != null) {
-            all.add(Status.SHUTDOWN_APPLICATION.saying("Streams group member " + memory.shutdownBy
+            all.add(HeartbeatStatus.SHUTDOWN_APPLICATION.saying("Streams group member " + memory.shutdownBy
                     + " encountered a fatal error and requested a shutdown for the entire application."));
         }
         var missingTags = settings.rackTags().stream()
                 .filter(tag -> !member.profile().tags().containsKey(tag))
                 .toList();
         if (!missingTags.isEmpty() && caller.apiVersion() >= FIRST_VERSION_WITH_TAGS_AND_DESCRIPTIONS) {
-            all.add(Status.MISSING_CLIENT_TAGS.saying("Missing required client tags for rack-aware standby assignment: "
-                    + missingTags + ". Configure them via 'client.tag.<tagKey>' in your Streams config."));
+            all.add(HeartbeatStatus.MISSING_CLIENT_TAGS.saying(
+                    "Missing required client tags for rack-aware standby assignment: " + missingTags
+                            + ". Configure them via 'client.tag.<tagKey>' in your Streams config."));
         }
         response.status(all);
     }
@@ -144,14 +147,14 @@ final class HeartbeatAnswer {
     private long wantedIntervalMs(DecisionBuilder builder) {
         var memory = group.memory();
         long ageMs = builder.epochMs() - group.targetTimestampMs();
-        if (memory.layout.trouble() == Status.MISSING_SOURCE_TOPICS) {
+        if (memory.layout.trouble() == HeartbeatStatus.MISSING_SOURCE_TOPICS) {
             // The client waits for its source topics for twice this interval, and then fails.
             return settings.heartbeatIntervalMs();
         } else if (builder.steadyMs() < memory.delayedUntilMs) {
             return memory.delayedUntilMs - builder.steadyMs();
         } else if (group.targetTimestampMs() == 0 || ageMs < 0) {
             return settings.heartbeatIntervalMs();
-        } else if (member.progress().stage() == Progress.Stage.UNRELEASED) {
+        } else if (member.progress().stage() == StreamsMemberProgress.Stage.UNRELEASED) {
             return ageMs / PART_OF_WAITING;
         }
         return ageMs < settings.assignmentIntervalMs() ? settings.assignmentIntervalMs() - ageMs : ageMs;

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
+import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskIds;
 
@@ -24,14 +24,14 @@ final class OwnedTasks {
     }
 
     /** Whether the member may still run a task that it must give up, in another role than the one it may keep. */
-    boolean mayInclude(Map<Task, Role> revoking, Map<Task, Role> assigned) {
+    boolean mayInclude(Map<StreamsTask, TaskRole> revoking, Map<StreamsTask, TaskRole> assigned) {
         return !areKnown()
                 || find((task, role) -> revoking.containsKey(task) && assigned.get(task) != role)
                         .isPresent();
     }
 
     /** Whether the member says that it runs anything else than exactly these tasks. */
-    boolean differFrom(Map<Task, Role> tasks) {
+    boolean differFrom(Map<StreamsTask, TaskRole> tasks) {
         return areKnown()
                 && (!areWithin(tasks)
                         || tasks.size()
@@ -45,22 +45,23 @@ final class OwnedTasks {
     }
 
     /** Whether the member certainly runs nothing but these tasks in their roles. */
-    boolean areWithin(Map<Task, Role> tasks) {
+    boolean areWithin(Map<StreamsTask, TaskRole> tasks) {
         return areKnown() && find((task, role) -> tasks.get(task) != role).isEmpty();
     }
 
-    Optional<Task> find(BiPredicate<Task, Role> test) {
+    Optional<StreamsTask> find(BiPredicate<StreamsTask, TaskRole> test) {
         return !areKnown()
                 ? Optional.empty()
-                : find(request.activeTasks(), Role.ACTIVE, test)
-                        .or(() -> find(request.standbyTasks(), Role.STANDBY, test))
-                        .or(() -> find(request.warmupTasks(), Role.WARMUP, test));
+                : find(request.activeTasks(), TaskRole.ACTIVE, test)
+                        .or(() -> find(request.standbyTasks(), TaskRole.STANDBY, test))
+                        .or(() -> find(request.warmupTasks(), TaskRole.WARMUP, test));
     }
 
-    private static Optional<Task> find(List<TaskIds> owned, Role role, BiPredicate<Task, Role> test) {
+    private static Optional<StreamsTask> find(
+            List<TaskIds> owned, TaskRole role, BiPredicate<StreamsTask, TaskRole> test) {
         for (var ids : owned) {
             for (int partition : ids.partitions()) {
-                var task = new Task(ids.subtopologyId(), partition);
+                var task = new StreamsTask(ids.subtopologyId(), partition);
                 if (test.test(task, role)) {
                     return Optional.of(task);
                 }

@@ -36,9 +36,9 @@ public final class StreamsChecks {
         }
         if (request.memberEpoch() == 0) {
             return joinRefusal(request);
-        } else if (request.memberEpoch() < Progress.AWAY) {
+        } else if (request.memberEpoch() < StreamsMemberProgress.AWAY) {
             return invalid("Invalid member epoch " + request.memberEpoch() + ".");
-        } else if (request.memberEpoch() == Progress.AWAY && request.instanceId() == null) {
+        } else if (request.memberEpoch() == StreamsMemberProgress.AWAY && request.instanceId() == null) {
             return invalid("Only a member with an instance id can leave temporarily.");
         } else if (taskLists(request).map(Objects::isNull).distinct().count() > 1) {
             return invalid("A member must send its active, standby and warm-up tasks together.");

@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
 import io.barnabas.broker.coordinator.group.streams.tasks.StickyAssignor;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.broker.coordinator.group.streams.topology.Topology;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
+import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
+import io.barnabas.broker.coordinator.group.streams.topology.StreamsTopology;
 import io.barnabas.protocol.coordinator.StreamsGroupTopologyValue;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.Assignment;
@@ -40,7 +40,8 @@ final class StreamsDescription {
         return described;
     }
 
-    private static StreamsGroupDescribeResponse.Topology topology(Topology topology, Map<String, Integer> counts) {
+    private static StreamsGroupDescribeResponse.Topology topology(
+            StreamsTopology topology, Map<String, Integer> counts) {
         return new StreamsGroupDescribeResponse.Topology()
                 .epoch(topology.epoch())
                 .subtopologies(topology.subtopologies().stream()
@@ -71,7 +72,7 @@ final class StreamsDescription {
                 .toList();
     }
 
-    private static Member member(StreamsMember member, Map<Task, Role> target) {
+    private static Member member(StreamsMember member, Map<StreamsTask, TaskRole> target) {
         var profile = member.profile();
         var described = new Member()
                 .memberId(member.id())
@@ -97,7 +98,7 @@ final class StreamsDescription {
         return described;
     }
 
-    private static List<TaskOffset> offsets(Map<Task, Long> reported) {
+    private static List<TaskOffset> offsets(Map<StreamsTask, Long> reported) {
         var offsets = new ArrayList<TaskOffset>();
         reported.forEach((task, offset) -> offsets.add(new TaskOffset()
                 .subtopologyId(task.subtopology())
@@ -106,15 +107,15 @@ final class StreamsDescription {
         return offsets;
     }
 
-    private static Assignment assignment(Map<Task, Role> tasks) {
+    private static Assignment assignment(Map<StreamsTask, TaskRole> tasks) {
         return new Assignment()
-                .activeTasks(ids(Role.ACTIVE.in(tasks)))
-                .standbyTasks(ids(Role.STANDBY.in(tasks)))
-                .warmupTasks(ids(Role.WARMUP.in(tasks)));
+                .activeTasks(ids(TaskRole.ACTIVE.in(tasks)))
+                .standbyTasks(ids(TaskRole.STANDBY.in(tasks)))
+                .warmupTasks(ids(TaskRole.WARMUP.in(tasks)));
     }
 
-    private static List<TaskIds> ids(List<Task> tasks) {
-        return Task.bySubtopology(
+    private static List<TaskIds> ids(List<StreamsTask> tasks) {
+        return StreamsTask.bySubtopology(
                 tasks, (id, partitions) -> new TaskIds().subtopologyId(id).partitions(partitions));
     }
 }

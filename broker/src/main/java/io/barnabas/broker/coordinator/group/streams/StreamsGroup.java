@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.Deadlines;
 import io.barnabas.broker.coordinator.group.state.Alarm;
-import io.barnabas.broker.coordinator.group.state.Commit;
 import io.barnabas.broker.coordinator.group.state.MemberTimers;
 import io.barnabas.broker.coordinator.group.state.ModernGroup;
+import io.barnabas.broker.coordinator.group.state.OffsetCommitAttempt;
 import io.barnabas.broker.coordinator.group.state.StateCount;
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.broker.coordinator.group.streams.topology.Topology;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
+import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
+import io.barnabas.broker.coordinator.group.streams.topology.StreamsTopology;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.coordinator.StreamsGroupMetadataValue;
 
@@ -33,13 +33,13 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
 
     private final GroupMemory memory = new GroupMemory();
     private final Map<String, StreamsMember> byInstance = new HashMap<>();
-    private final Map<String, Map<Task, Role>> targets = new TreeMap<>();
+    private final Map<String, Map<StreamsTask, TaskRole>> targets = new TreeMap<>();
 
     /** The members that have a task in any role, or are still giving it up. */
-    private final Map<Task, List<StreamsMember>> holders = new HashMap<>();
+    private final Map<StreamsTask, List<StreamsMember>> holders = new HashMap<>();
 
     private StreamsGroupMetadataValue metadata = new StreamsGroupMetadataValue().epoch(FIRST_EPOCH);
-    private Topology topology;
+    private StreamsTopology topology;
     private int membersAtTarget;
     private long memberBytes;
     private long targetTasks;
@@ -93,7 +93,7 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
 
     /** A commit with an older epoch is valid for the tasks that the member has run since that epoch. */
     @Override
-    public ErrorCode checkCommit(Commit commit) {
+    public ErrorCode checkCommit(OffsetCommitAttempt commit) {
         int epoch = commit.request().generationIdOrMemberEpoch();
         if (epoch < 0 && isEmpty()) {
             return ErrorCode.NONE;
@@ -109,11 +109,13 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
         return valid ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH;
     }
 
-    private boolean hasRunSince(int epoch, Progress progress, Commit commit) {
+    private boolean hasRunSince(int epoch, StreamsMemberProgress progress, OffsetCommitAttempt commit) {
         for (var topic : commit.request().topics()) {
             String reader = topology == null ? null : topology.readerOf(topic.name());
             for (var partition : topic.partitions()) {
-                var since = reader == null ? null : progress.since().get(new Task(reader, partition.partitionIndex()));
+                var since = reader == null
+                        ? null
+                        : progress.since().get(new StreamsTask(reader, partition.partitionIndex()));
                 if (commit.fits().test(partition.committedMetadata()) && (since == null || epoch < since)) {
                     return false;
                 }
@@ -143,7 +145,7 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
     }
 
     /** Null only if the log lacks its record. */
-    Topology topology() {
+    StreamsTopology topology() {
         return topology;
     }
 
@@ -156,7 +158,7 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
         return targets.containsKey(memberId);
     }
 
-    Map<Task, Role> target(String memberId) {
+    Map<StreamsTask, TaskRole> target(String memberId) {
         return targets.getOrDefault(memberId, Map.of());
     }
 
@@ -166,12 +168,12 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
     }
 
     /** Whether no other member stands in the way of giving this one a task in this role. */
-    boolean isFreeFor(StreamsMember member, Task task, Role role) {
+    boolean isFreeFor(StreamsMember member, StreamsTask task, TaskRole role) {
         for (var other : holders.getOrDefault(task, List.of())) {
             boolean sameProcess =
                     other.profile().processId().equals(member.profile().processId());
             boolean inTheWay =
-                    sameProcess || (role == Role.ACTIVE && other.progress().runs(task));
+                    sameProcess || (role == TaskRole.ACTIVE && other.progress().runs(task));
             if (inTheWay && !other.id().equals(member.id())) {
                 return false;
             }
@@ -184,7 +186,7 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
         recount();
     }
 
-    void setTopology(Topology next) {
+    void setTopology(StreamsTopology next) {
         topology = next;
         memory.layout = null;
         recount();
@@ -200,7 +202,7 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
     }
 
     /** Sets the target of a member, or removes it if {@code tasks} is null. */
-    void setTarget(String memberId, Map<Task, Role> tasks) {
+    void setTarget(String memberId, Map<StreamsTask, TaskRole> tasks) {
         var former = tasks == null ? targets.remove(memberId) : targets.put(memberId, tasks);
         targetTasks += (tasks == null ? 0 : tasks.size()) - (former == null ? 0 : former.size());
         recount();
@@ -253,7 +255,7 @@ final class StreamsGroup extends ModernGroup<StreamsMember> {
         memberBytes -= member.heapBytes();
     }
 
-    private static Set<Task> held(StreamsMember member) {
+    private static Set<StreamsTask> held(StreamsMember member) {
         var held = new HashSet<>(member.progress().assigned().keySet());
         held.addAll(member.progress().revoking().keySet());
         return held;

@@ -15,7 +15,7 @@ import io.barnabas.broker.coordinator.group.state.GroupCounts;
 import io.barnabas.broker.coordinator.group.state.Notice;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
 import io.barnabas.broker.coordinator.group.streams.tasks.StickyAssignor;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatResponse;
@@ -38,7 +38,7 @@ final class StreamsHeartbeats {
             StreamsGroupHeartbeatRequest request,
             Consumer<List<CreatableTopic>> missingTopics,
             DecisionBuilder builder) {
-        var admission = new Admission(parts, config, request);
+        var admission = new HeartbeatAdmission(parts, config, request);
         var refusal = admission.refusal(caller);
         if (refusal != null) {
             return StreamsProtocol.refused(refusal);
@@ -46,7 +46,7 @@ final class StreamsHeartbeats {
         var settings = config.ofGroup().apply(request.groupId());
         var known = admission.known;
         var endpointBefore = known == null ? null : known.profile().endpoint();
-        var tasksBefore = (known == null ? Progress.NONE : known.progress()).assigned();
+        var tasksBefore = (known == null ? StreamsMemberProgress.NONE : known.progress()).assigned();
         boolean creates = !(parts.groups().find(request.groupId()) instanceof StreamsGroup);
 
         var group = admit(admission, request, settings, builder);
@@ -81,7 +81,7 @@ final class StreamsHeartbeats {
 
     /** Writes the member and the topology, and returns the group as the shard has it then. */
     private StreamsGroup admit(
-            Admission admission,
+            HeartbeatAdmission admission,
             StreamsGroupHeartbeatRequest request,
             StreamsConfig.OfGroup settings,
             DecisionBuilder builder) {
@@ -104,7 +104,7 @@ final class StreamsHeartbeats {
             memory.shutdownBy = request.memberId();
         }
         if (request.taskOffsets() != null || request.taskEndOffsets() != null) {
-            Predicate<Task> mayExist = admission.layout.isReady()
+            Predicate<StreamsTask> mayExist = admission.layout.isReady()
                     ? admission.layout::has
                     : task -> group.topology().subtopology(task.subtopology()) != null;
             group.change(
@@ -128,7 +128,7 @@ final class StreamsHeartbeats {
 
     /** Null if the group epoch stays. */
     private static Cause causeOfNewEpoch(
-            Admission admission, StreamsGroupHeartbeatRequest request, StreamsConfig.OfGroup settings) {
+            HeartbeatAdmission admission, StreamsGroupHeartbeatRequest request, StreamsConfig.OfGroup settings) {
         var known = admission.known;
         // A member lacks a target if the batch with its new group epoch was lost.
         if (known == null
@@ -151,12 +151,12 @@ final class StreamsHeartbeats {
                 : null;
     }
 
-    private static int validatedEpoch(Admission admission) {
+    private static int validatedEpoch(HeartbeatAdmission admission) {
         return admission.layout.isReady() ? admission.topology.epoch() : -1;
     }
 
     private static List<CoordinatorRecord> records(
-            Admission admission,
+            HeartbeatAdmission admission,
             StreamsGroupHeartbeatRequest request,
             StreamsConfig.OfGroup settings,
             boolean newEpoch,
@@ -228,7 +228,7 @@ final class StreamsHeartbeats {
             return;
         }
         parts.writer().write(List.of(new StreamsRecords(group.id()).progress(member.id(), next)), builder);
-        if (next.stage() == Progress.Stage.UNREVOKED) {
+        if (next.stage() == StreamsMemberProgress.Stage.UNREVOKED) {
             member.timers().startRevocation(member.profile().rebalanceTimeoutMs(), builder);
         } else {
             member.timers().endRevocation();

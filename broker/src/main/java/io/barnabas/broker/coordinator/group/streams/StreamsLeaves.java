@@ -22,18 +22,18 @@ final class StreamsLeaves {
     StreamsGroupHeartbeatResponse leave(StreamsGroupHeartbeatRequest request, DecisionBuilder builder) {
         var found = parts.groups().find(request.groupId());
         if (!(found instanceof StreamsGroup group)) {
-            return StreamsProtocol.refused(Admission.noSuchGroup(request.groupId(), found));
+            return StreamsProtocol.refused(HeartbeatAdmission.noSuchGroup(request.groupId(), found));
         }
         // The member may have been removed because of the very error for which it wants the shutdown.
         if (request.shutdownApplication() && !group.isEmpty() && group.memory().shutdownBy == null) {
             group.memory().shutdownBy = request.memberId();
         }
-        var member = Admission.memberOf(group, request);
-        var refusal = Admission.wrongMember(member, request);
+        var member = HeartbeatAdmission.memberOf(group, request);
+        var refusal = HeartbeatAdmission.wrongMember(member, request);
         if (refusal != null) {
             return StreamsProtocol.refused(refusal);
         }
-        if (request.memberEpoch() == Progress.AWAY) {
+        if (request.memberEpoch() == StreamsMemberProgress.AWAY) {
             var away = new StreamsRecords(group.id())
                     .progress(member.id(), member.progress().away());
             parts.writer().write(List.of(away), builder);

@@ -7,7 +7,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.coordinator.group.state.MemberTimers;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest.TaskOffset;
 
@@ -19,12 +19,12 @@ final class StreamsMember {
 
     private final String id;
     private final MemberTimers timers;
-    private Profile profile = Profile.NONE;
-    private Progress progress = Progress.NONE;
+    private StreamsMemberProfile profile = StreamsMemberProfile.NONE;
+    private StreamsMemberProgress progress = StreamsMemberProgress.NONE;
 
     // The log has none of the following.
-    private Map<Task, Long> offsets = Map.of();
-    private Map<Task, Long> endOffsets = Map.of();
+    private Map<StreamsTask, Long> offsets = Map.of();
+    private Map<StreamsTask, Long> endOffsets = Map.of();
     private boolean knowsEndpoints;
 
     StreamsMember(String id, MemberTimers timers) {
@@ -40,28 +40,28 @@ final class StreamsMember {
         return timers;
     }
 
-    Profile profile() {
+    StreamsMemberProfile profile() {
         return profile;
     }
 
-    void profile(Profile next) {
+    void profile(StreamsMemberProfile next) {
         profile = next;
     }
 
-    Progress progress() {
+    StreamsMemberProgress progress() {
         return progress;
     }
 
-    void progress(Progress next) {
+    void progress(StreamsMemberProgress next) {
         progress = next;
     }
 
     /** How far the state of tasks has come on the member's disk. */
-    Map<Task, Long> offsets() {
+    Map<StreamsTask, Long> offsets() {
         return offsets;
     }
 
-    Map<Task, Long> endOffsets() {
+    Map<StreamsTask, Long> endOffsets() {
         return endOffsets;
     }
 
@@ -69,19 +69,22 @@ final class StreamsMember {
      * Keeps the offsets that a heartbeat reports for real tasks. They only improve the assignment, so they are dropped if
      * there is no memory for them.
      */
-    void report(StreamsGroupHeartbeatRequest request, Predicate<Task> mayExist, LongPredicate hasRoomFor) {
+    void report(StreamsGroupHeartbeatRequest request, Predicate<StreamsTask> mayExist, LongPredicate hasRoomFor) {
         offsets = updated(offsets, request.taskOffsets(), mayExist, hasRoomFor);
         endOffsets = updated(endOffsets, request.taskEndOffsets(), mayExist, hasRoomFor);
     }
 
-    private static Map<Task, Long> updated(
-            Map<Task, Long> known, List<TaskOffset> sent, Predicate<Task> mayExist, LongPredicate hasRoomFor) {
+    private static Map<StreamsTask, Long> updated(
+            Map<StreamsTask, Long> known,
+            List<TaskOffset> sent,
+            Predicate<StreamsTask> mayExist,
+            LongPredicate hasRoomFor) {
         if (sent == null) {
             return known;
         }
-        var next = new TreeMap<Task, Long>();
+        var next = new TreeMap<StreamsTask, Long>();
         for (var one : sent.subList(0, Math.min(sent.size(), MAX_OFFSETS))) {
-            var task = new Task(one.subtopologyId(), one.partition());
+            var task = new StreamsTask(one.subtopologyId(), one.partition());
             if (mayExist.test(task)) {
                 next.put(task, one.offset());
             }
@@ -103,7 +106,7 @@ final class StreamsMember {
         return OBJECT_BYTES + 10L * id.length() + profile.heapBytes() + heapBytes(offsets) + heapBytes(endOffsets);
     }
 
-    private static long heapBytes(Map<Task, Long> reported) {
+    private static long heapBytes(Map<StreamsTask, Long> reported) {
         return reported.keySet().stream()
                 .mapToLong(task -> OFFSET_BYTES + 2L * task.subtopology().length())
                 .sum();

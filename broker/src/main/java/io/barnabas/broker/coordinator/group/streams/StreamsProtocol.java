@@ -15,7 +15,7 @@ import io.barnabas.broker.coordinator.group.state.Group;
 import io.barnabas.broker.coordinator.group.state.GroupProtocol;
 import io.barnabas.broker.coordinator.group.state.Refusal;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
-import io.barnabas.broker.coordinator.group.streams.topology.Status;
+import io.barnabas.broker.coordinator.group.streams.topology.HeartbeatStatus;
 import io.barnabas.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.barnabas.protocol.message.StreamsGroupDescribeResponse.DescribedGroup;
 import io.barnabas.protocol.message.StreamsGroupHeartbeatRequest;
@@ -106,7 +106,7 @@ public final class StreamsProtocol implements GroupProtocol {
     public static StreamsGroupHeartbeatResponse refused(Refusal refusal) {
         return new StreamsGroupHeartbeatResponse()
                 .errorCode(refusal.error().code())
-                .errorMessage(Status.shortened(refusal.message()));
+                .errorMessage(HeartbeatStatus.shortened(refusal.message()));
     }
 
     /** Handles a StreamsGroupTopologyDescriptionUpdate. */
@@ -115,7 +115,7 @@ public final class StreamsProtocol implements GroupProtocol {
         var response = new StreamsGroupTopologyDescriptionUpdateResponse();
         var refusal = descriptions.update(request);
         if (refusal != null) {
-            response.errorCode(refusal.error().code()).errorMessage(Status.shortened(refusal.message()));
+            response.errorCode(refusal.error().code()).errorMessage(HeartbeatStatus.shortened(refusal.message()));
         }
         var builder = new DecisionBuilder(now);
         builder.reply(pending, response);
@@ -129,10 +129,10 @@ public final class StreamsProtocol implements GroupProtocol {
             var described = StreamsDescription.of(group);
             return withDescription ? DescriptionStore.attach(group, described) : described;
         }
-        var refusal = Admission.noSuchGroup(groupId, found);
+        var refusal = HeartbeatAdmission.noSuchGroup(groupId, found);
         return new DescribedGroup()
                 .groupId(groupId)
                 .errorCode(refusal.error().code())
-                .errorMessage(Status.shortened(refusal.message()));
+                .errorMessage(HeartbeatStatus.shortened(refusal.message()));
     }
 }

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.broker.coordinator.group.streams.topology.Topology;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
+import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
+import io.barnabas.broker.coordinator.group.streams.topology.StreamsTopology;
 import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentKey;
 import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataKey;
 import io.barnabas.protocol.coordinator.StreamsGroupMetadataKey;
@@ -41,28 +41,28 @@ record StreamsRecords(String groupId) {
                 .failedDescriptionTopologyEpoch(last.failedDescriptionTopologyEpoch());
     }
 
-    CoordinatorRecord topology(Topology topology) {
+    CoordinatorRecord topology(StreamsTopology topology) {
         return CoordinatorRecord.of(new StreamsGroupTopologyKey().groupId(groupId), topology.value(), VERSION);
     }
 
-    CoordinatorRecord profile(String memberId, Profile profile) {
+    CoordinatorRecord profile(String memberId, StreamsMemberProfile profile) {
         return CoordinatorRecord.of(profileKey(memberId), profile.value(), VERSION);
     }
 
-    CoordinatorRecord progress(String memberId, Progress progress) {
+    CoordinatorRecord progress(String memberId, StreamsMemberProgress progress) {
         return CoordinatorRecord.of(progressKey(memberId), progress.value(), VERSION);
     }
 
-    CoordinatorRecord target(String memberId, Map<Task, Role> tasks) {
+    CoordinatorRecord target(String memberId, Map<StreamsTask, TaskRole> tasks) {
         var value = new StreamsGroupTargetAssignmentMemberValue()
-                .activeTasks(ids(Role.ACTIVE.in(tasks)))
-                .standbyTasks(ids(Role.STANDBY.in(tasks)))
-                .warmupTasks(ids(Role.WARMUP.in(tasks)));
+                .activeTasks(ids(TaskRole.ACTIVE.in(tasks)))
+                .standbyTasks(ids(TaskRole.STANDBY.in(tasks)))
+                .warmupTasks(ids(TaskRole.WARMUP.in(tasks)));
         return CoordinatorRecord.of(targetKey(memberId), value, VERSION);
     }
 
-    private static List<TaskIds> ids(List<Task> tasks) {
-        return Task.bySubtopology(
+    private static List<TaskIds> ids(List<StreamsTask> tasks) {
+        return StreamsTask.bySubtopology(
                 tasks, (id, partitions) -> new TaskIds().subtopologyId(id).partitions(partitions));
     }
 

@@ -6,9 +6,9 @@ import java.util.Map;
 
 import io.barnabas.broker.coordinator.CoordinatorRecord;
 import io.barnabas.broker.coordinator.group.state.ShardParts;
-import io.barnabas.broker.coordinator.group.streams.tasks.Role;
-import io.barnabas.broker.coordinator.group.streams.tasks.Task;
-import io.barnabas.broker.coordinator.group.streams.topology.Topology;
+import io.barnabas.broker.coordinator.group.streams.tasks.StreamsTask;
+import io.barnabas.broker.coordinator.group.streams.tasks.TaskRole;
+import io.barnabas.broker.coordinator.group.streams.topology.StreamsTopology;
 import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentKey;
 import io.barnabas.protocol.coordinator.StreamsGroupCurrentMemberAssignmentValue;
 import io.barnabas.protocol.coordinator.StreamsGroupMemberMetadataKey;
@@ -68,37 +68,37 @@ final class StreamsReplay {
 
     private static void apply(StreamsGroup group, ApiMessage key, ApiMessage value) {
         if (key instanceof StreamsGroupCurrentMemberAssignmentKey of) {
-            var progress = Progress.of((StreamsGroupCurrentMemberAssignmentValue) value);
+            var progress = StreamsMemberProgress.of((StreamsGroupCurrentMemberAssignmentValue) value);
             group.change(of.memberId(), member -> member.progress(progress));
         } else if (key instanceof StreamsGroupMemberMetadataKey of) {
-            var profile = Profile.of((StreamsGroupMemberMetadataValue) value);
+            var profile = StreamsMemberProfile.of((StreamsGroupMemberMetadataValue) value);
             group.change(of.memberId(), member -> member.profile(profile));
         } else if (key instanceof StreamsGroupTargetAssignmentMemberKey of) {
             var target = (StreamsGroupTargetAssignmentMemberValue) value;
-            var tasks = new HashMap<Task, Role>();
-            read(target.warmupTasks(), Role.WARMUP, tasks);
-            read(target.standbyTasks(), Role.STANDBY, tasks);
-            read(target.activeTasks(), Role.ACTIVE, tasks);
+            var tasks = new HashMap<StreamsTask, TaskRole>();
+            read(target.warmupTasks(), TaskRole.WARMUP, tasks);
+            read(target.standbyTasks(), TaskRole.STANDBY, tasks);
+            read(target.activeTasks(), TaskRole.ACTIVE, tasks);
             group.setTarget(of.memberId(), tasks);
         } else if (value instanceof StreamsGroupTargetAssignmentMetadataValue target) {
             group.replayTargetEpoch(target.assignmentEpoch(), target.assignmentTimestamp());
         } else if (value instanceof StreamsGroupMetadataValue metadata) {
             group.setMetadata(metadata);
         } else {
-            group.setTopology(new Topology((StreamsGroupTopologyValue) value));
+            group.setTopology(new StreamsTopology((StreamsGroupTopologyValue) value));
         }
     }
 
-    private static void read(List<TaskIds> recorded, Role role, Map<Task, Role> tasks) {
+    private static void read(List<TaskIds> recorded, TaskRole role, Map<StreamsTask, TaskRole> tasks) {
         for (var ids : recorded) {
-            ids.partitions().forEach(partition -> tasks.put(new Task(ids.subtopologyId(), partition), role));
+            ids.partitions().forEach(partition -> tasks.put(new StreamsTask(ids.subtopologyId(), partition), role));
         }
     }
 
     private void delete(StreamsGroup group, ApiMessage key) {
         if (key instanceof StreamsGroupCurrentMemberAssignmentKey of) {
             if (group.member(of.memberId()) != null) {
-                group.change(of.memberId(), member -> member.progress(Progress.NONE));
+                group.change(of.memberId(), member -> member.progress(StreamsMemberProgress.NONE));
             }
         } else if (key instanceof StreamsGroupMemberMetadataKey of) {
             group.remove(of.memberId());

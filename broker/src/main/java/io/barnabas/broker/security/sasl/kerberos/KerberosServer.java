@@ -13,13 +13,13 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.KafkaClasses;
-import io.barnabas.broker.client.security.Kerberos;
+import io.barnabas.broker.client.security.KerberosSupport;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.Listener;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism;
 
 /** Lets clients log in with a Kerberos ticket (RFC 4752). The keytab is enough for that, so the KDC is never asked. */
@@ -47,18 +47,19 @@ public final class KerberosServer implements ServerMechanism {
     }
 
     public static ServerMechanism of(SecuritySettings listenerSettings, Listener listener) {
-        var settings = listenerSettings.ofMechanism(Kerberos.MECHANISM);
-        Kerberos.checkLoginClasses(settings);
+        var settings = listenerSettings.ofMechanism(KerberosSupport.MECHANISM);
+        KerberosSupport.checkLoginClasses(settings);
         if (settings.specificText(HANDLER).isPresent()) {
             KafkaClasses.named(settings, HANDLER, "authenticator.SaslServerCallbackHandler");
         }
-        var keys = Kerberos.withKeytab(Jaas.ofServer(listenerSettings, listener.name(), Kerberos.MECHANISM));
+        var keys = KerberosSupport.withKeytab(
+                JaasLookup.ofServer(listenerSettings, listener.name(), KerberosSupport.MECHANISM));
         var service = keys.getPrincipals().iterator().next().getName().split("[/@]", 2)[0];
         var server = new KerberosServer(keys, service, new NameRules(settings, defaultRealm()));
         try {
             server.newDialog().dispose();
         } catch (SaslException e) {
-            throw new SettingsException("GSSAPI cannot accept logins: " + Kerberos.reasonOf(e), e);
+            throw new SettingsException("GSSAPI cannot accept logins: " + KerberosSupport.reasonOf(e), e);
         }
         return server;
     }
@@ -74,9 +75,10 @@ public final class KerberosServer implements ServerMechanism {
 
     /** Passes no host name, so the JDK asks no name server and accepts tickets for the principal in {@link #keys}. */
     private SaslServer newDialog() throws SaslException {
-        var server = Kerberos.callAs(
+        var server = KerberosSupport.callAs(
                 keys,
-                () -> Sasl.createSaslServer(Kerberos.MECHANISM, service, null, Map.of(), KerberosServer::authorize));
+                () -> Sasl.createSaslServer(
+                        KerberosSupport.MECHANISM, service, null, Map.of(), KerberosServer::authorize));
         if (server == null) {
             throw new SaslException("this Java runtime lacks the module jdk.security.jgss");
         }
@@ -115,19 +117,19 @@ public final class KerberosServer implements ServerMechanism {
                 if (server == null) {
                     server = newDialog();
                 }
-                var response = Kerberos.callAs(keys, () -> server.evaluateResponse(token));
+                var response = KerberosSupport.callAs(keys, () -> server.evaluateResponse(token));
                 var bytes = ByteBuffer.wrap(response == null ? new byte[0] : response);
                 return server.isComplete() ? conclude(server.getAuthorizationID(), bytes) : new Challenge(bytes);
             } catch (SaslException | RuntimeException e) {
-                var reason = Kerberos.reasonOf(e);
+                var reason = KerberosSupport.reasonOf(e);
                 return PASSES_BY_ITSELF.matcher(reason).find() ? new Refusal(null, reason) : Refusal.invalid(reason);
             }
         }
 
         private Step conclude(String principal, ByteBuffer bytes) {
             return rules.userOf(principal)
-                    .<Step>map(user ->
-                            new Success(bytes, Principal.user(user, Principal.Proof.CREDENTIALS), Long.MAX_VALUE))
+                    .<Step>map(user -> new Success(
+                            bytes, ClientPrincipal.user(user, ClientPrincipal.Proof.CREDENTIALS), Long.MAX_VALUE))
                     .orElseGet(() -> Refusal.invalid(NameRules.KEY + " gives no user's name for " + principal));
         }
 

@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.barnabas.broker.client.security.Scram;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.request.ClientPrincipal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,7 +14,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class PlainServer implements ServerMechanism {
     private static final int PARTS = 3;
     private static final String INVALID = "Authentication failed: Invalid username or password";
-    private static final byte[] NO_PASSWORD = new byte[Scram.SHA_256.keyBytes()];
+    private static final byte[] NO_PASSWORD = new byte[ScramAlgorithm.SHA_256.keyBytes()];
 
     /** Hashes have one length, so the time of a comparison says nothing about a password. */
     private final Map<String, byte[]> hashes = new HashMap<>();
@@ -53,10 +53,11 @@ public final class PlainServer implements ServerMechanism {
         if (!actsAs.isEmpty() && !actsAs.equals(user)) {
             return Refusal.ACTS_AS_ANOTHER;
         }
-        return new Success(ByteBuffer.allocate(0), Principal.user(user, Principal.Proof.CREDENTIALS), Long.MAX_VALUE);
+        return new Success(
+                ByteBuffer.allocate(0), ClientPrincipal.user(user, ClientPrincipal.Proof.CREDENTIALS), Long.MAX_VALUE);
     }
 
     private static byte[] hash(String password) {
-        return Scram.SHA_256.hash(password.getBytes(UTF_8));
+        return ScramAlgorithm.SHA_256.hash(password.getBytes(UTF_8));
     }
 }

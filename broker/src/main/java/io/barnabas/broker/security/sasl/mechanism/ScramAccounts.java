@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.client.security.Scram;
-import io.barnabas.broker.request.Principal;
-import io.barnabas.broker.request.Principal.Proof;
+import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.request.ClientPrincipal;
+import io.barnabas.broker.request.ClientPrincipal.Proof;
 import io.barnabas.broker.security.token.TokenSecret;
-import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.metadata.UserScramCredentialRecord;
 
@@ -33,9 +33,9 @@ final class ScramAccounts {
      * Stands in for the id of an era until the cluster has one. A user's keys must not: the salts would then let anybody
      * guess that user's password offline.
      */
-    private static final String SECRET_OF_PROCESS = HexFormat.of().formatHex(Scram.newSalt());
+    private static final String SECRET_OF_PROCESS = HexFormat.of().formatHex(ScramAlgorithm.newSalt());
 
-    private final Scram scram;
+    private final ScramAlgorithm scram;
     private final TokenSecret tokenSecret;
     /** The keys of a token take milliseconds to derive. The token that was used longest ago comes first. */
     private final Map<String, UserScramCredentialRecord> ofTokens = new LinkedHashMap<>(16, 0.75f, true);
@@ -46,14 +46,14 @@ final class ScramAccounts {
      * @param principal null if nobody can log in with this name
      * @param description for the log
      */
-    record Account(UserScramCredentialRecord keys, Principal principal, long expiresAtMs, String description) {
+    record Account(UserScramCredentialRecord keys, ClientPrincipal principal, long expiresAtMs, String description) {
         static Account closed(UserScramCredentialRecord keys, String why) {
             return new Account(keys, null, 0, why);
         }
     }
 
     /** Takes null for the secret if delegation tokens are off. */
-    ScramAccounts(Scram scram, TokenSecret tokenSecret) {
+    ScramAccounts(ScramAlgorithm scram, TokenSecret tokenSecret) {
         this.scram = scram;
         this.tokenSecret = tokenSecret;
     }
@@ -70,15 +70,17 @@ final class ScramAccounts {
                             ? "the user " + name + " has a password only for the other SCRAM mechanism"
                             : "there is no SCRAM user of this name");
         }
-        if (keys.iterations() < Scram.MIN_ITERATIONS || keys.storedKey().length == 0 || keys.serverKey().length == 0) {
+        if (keys.iterations() < ScramAlgorithm.MIN_ITERATIONS
+                || keys.storedKey().length == 0
+                || keys.serverKey().length == 0) {
             return Account.closed(decoy, "the stored password of the user " + name + " is too weak; set it again");
         }
-        return new Account(keys, Principal.user(name, Proof.CREDENTIALS), Long.MAX_VALUE, "the user " + name);
+        return new Account(keys, ClientPrincipal.user(name, Proof.CREDENTIALS), Long.MAX_VALUE, "the user " + name);
     }
 
     Account token(MetadataImage image, String id, long nowMs) {
         var salt = asText(seed(image, "token:" + id));
-        var decoy = withoutPassword(salt, Scram.MIN_ITERATIONS);
+        var decoy = withoutPassword(salt, ScramAlgorithm.MIN_ITERATIONS);
         var token = image.tokens().byId(id);
         if (tokenSecret == null) {
             return Account.closed(decoy, "it has a delegation token, but this node has no " + TokenSecret.KEY);
@@ -91,16 +93,16 @@ final class ScramAccounts {
             return Account.closed(decoy, description + " has expired");
         }
         // As in Kafka, the holder is a User, whatever type the owner has.
-        var holder = Principal.user(Principal.nameOf(token.owner()), Proof.DELEGATION_TOKEN);
+        var holder = ClientPrincipal.user(ClientPrincipal.nameOf(token.owner()), Proof.DELEGATION_TOKEN);
         return new Account(keysOfToken(id, salt), holder, token.expirationTimestamp(), description);
     }
 
     private synchronized UserScramCredentialRecord keysOfToken(String id, byte[] salt) {
         var keys = ofTokens.computeIfAbsent(id, absent -> {
-            var salted = scram.saltedPassword(tokenSecret.password(id), salt, Scram.MIN_ITERATIONS);
+            var salted = scram.saltedPassword(tokenSecret.password(id), salt, ScramAlgorithm.MIN_ITERATIONS);
             return new UserScramCredentialRecord()
                     .salt(salt)
-                    .iterations(Scram.MIN_ITERATIONS)
+                    .iterations(ScramAlgorithm.MIN_ITERATIONS)
                     .storedKey(scram.storedKey(salted))
                     .serverKey(scram.serverKey(salted));
         });
@@ -118,16 +120,16 @@ final class ScramAccounts {
                 .map(user -> image.scram().credential(user, scram.type()))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElseGet(() -> withoutPassword(asText(seed), Scram.MIN_ITERATIONS));
+                .orElseGet(() -> withoutPassword(asText(seed), ScramAlgorithm.MIN_ITERATIONS));
         var salt =
                 isText(model.salt()) ? asText(seed) : Arrays.copyOf(seed, Math.min(seed.length, model.salt().length));
-        return withoutPassword(salt, Math.max(Scram.MIN_ITERATIONS, model.iterations()));
+        return withoutPassword(salt, Math.max(ScramAlgorithm.MIN_ITERATIONS, model.iterations()));
     }
 
     private byte[] seed(MetadataImage image, String name) {
         var era = image.history().oldestEra();
-        var secret = era.equals(History.FIRST_ERA) ? SECRET_OF_PROCESS : era;
-        return Scram.SHA_512.hmac(secret.getBytes(UTF_8), (scram.mechanism() + name).getBytes(UTF_8));
+        var secret = era.equals(MetadataHistory.FIRST_ERA) ? SECRET_OF_PROCESS : era;
+        return ScramAlgorithm.SHA_512.hmac(secret.getBytes(UTF_8), (scram.mechanism() + name).getBytes(UTF_8));
     }
 
     private UserScramCredentialRecord withoutPassword(byte[] salt, int iterations) {

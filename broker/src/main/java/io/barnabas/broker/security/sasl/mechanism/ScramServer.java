@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.security.sasl.mechanism.ScramAccounts.Account;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.metadata.image.MetadataImage;
@@ -16,7 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** SASL/SCRAM (RFC 5802) for the users and the delegation tokens in the metadata. */
 public final class ScramServer implements ServerMechanism {
-    private final Scram scram;
+    private final ScramAlgorithm scram;
     private final Supplier<MetadataImage> metadata;
     private final ScramAccounts accounts;
     private final Clock clock;
@@ -30,7 +30,7 @@ public final class ScramServer implements ServerMechanism {
      * @param random gives the unpredictable bytes of a nonce
      */
     public ScramServer(
-            Scram scram,
+            ScramAlgorithm scram,
             Supplier<MetadataImage> metadata,
             TokenSecret tokenSecret,
             Clock clock,

@@ -2,7 +2,7 @@ package io.barnabas.broker.security.sasl.mechanism;
 
 import java.nio.ByteBuffer;
 
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.request.ClientPrincipal;
 
 /** The broker's side of a SASL mechanism on one listener. Any thread. */
 public interface ServerMechanism extends AutoCloseable {
@@ -33,7 +33,7 @@ public interface ServerMechanism extends AutoCloseable {
      * @param bytes the last ones for the client
      * @param expiresAtMs when its credential expires, by the wall clock; {@link Long#MAX_VALUE} for never
      */
-    record Success(ByteBuffer bytes, Principal principal, long expiresAtMs) implements Step {}
+    record Success(ByteBuffer bytes, ClientPrincipal principal, long expiresAtMs) implements Step {}
 
     /**
      * The login has failed.

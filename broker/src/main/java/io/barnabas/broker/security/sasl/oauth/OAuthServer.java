@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 
-import io.barnabas.broker.client.security.Jaas;
 import io.barnabas.broker.client.security.JaasEntry;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.KafkaClasses;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.Listener;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -42,8 +42,8 @@ public final class OAuthServer implements ServerMechanism {
     /** Checks the settings, and waits for the provider's keys. */
     public static ServerMechanism of(SecuritySettings listenerSettings, Listener listener, Clock clock) {
         var settings = listenerSettings.ofMechanism(NAME);
-        var jaas = Jaas.findOfServer(listenerSettings, listener.name(), NAME)
-                .orElse(new JaasEntry(Jaas.OAUTH_MODULE, Map.of()));
+        var jaas = JaasLookup.findOfServer(listenerSettings, listener.name(), NAME)
+                .orElse(new JaasEntry(JaasLookup.OAUTH_MODULE, Map.of()));
         if (wantsSignatures(settings)) {
             KafkaClasses.named(
                     settings,
@@ -132,7 +132,7 @@ public final class OAuthServer implements ServerMechanism {
                                 + ") that is different from the token's principal name (" + accepted.subject() + ")",
                         accepted.subject() + " wants to act as somebody else");
             }
-            var principal = Principal.user(accepted.subject(), Principal.Proof.CREDENTIALS);
+            var principal = ClientPrincipal.user(accepted.subject(), ClientPrincipal.Proof.CREDENTIALS);
             return new Success(ByteBuffer.allocate(0), principal, accepted.expiresAtMs());
         }
     }

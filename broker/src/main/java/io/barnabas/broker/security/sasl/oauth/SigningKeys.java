@@ -3,9 +3,9 @@ package io.barnabas.broker.security.sasl.oauth;
 import java.io.IOException;
 import java.util.List;
 
+import io.barnabas.broker.client.security.CredentialRenewal;
 import io.barnabas.broker.client.security.JaasEntry;
 import io.barnabas.broker.client.security.OAuthUrl;
-import io.barnabas.broker.client.security.Renewal;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import org.jose4j.jwk.JsonWebKey;
@@ -25,9 +25,9 @@ final class SigningKeys implements AutoCloseable {
 
     private static final long LEAST_PERIOD_MS = 1000;
 
-    private final Renewal<List<JsonWebKey>> renewal;
+    private final CredentialRenewal<List<JsonWebKey>> renewal;
 
-    private SigningKeys(Renewal<List<JsonWebKey>> renewal) {
+    private SigningKeys(CredentialRenewal<List<JsonWebKey>> renewal) {
         this.renewal = renewal;
     }
 
@@ -35,10 +35,10 @@ final class SigningKeys implements AutoCloseable {
         var url = new OAuthUrl(settings, URL, jaas);
         long configuredMs = settings.number("sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000);
         long periodMs = url.isFile() ? LEAST_PERIOD_MS : Math.max(LEAST_PERIOD_MS, configuredMs);
-        var renewal = new Renewal<>(
+        var renewal = new CredentialRenewal<>(
                 "the OAuth provider's keys",
-                () -> new Renewal.Lease<>(read(url), periodMs, Long.MAX_VALUE),
-                Renewal.backoff(settings, "sasl.oauthbearer.jwks.endpoint"));
+                () -> new CredentialRenewal.Lease<>(read(url), periodMs, Long.MAX_VALUE),
+                CredentialRenewal.backoff(settings, "sasl.oauthbearer.jwks.endpoint"));
         try {
             renewal.get();
         } catch (IOException e) {

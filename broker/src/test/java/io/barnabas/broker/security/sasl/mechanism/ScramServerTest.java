@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.function.UnaryOperator;
 
-import io.barnabas.broker.client.security.Scram;
-import io.barnabas.broker.request.Principal;
+import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Challenge;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Dialog;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Refusal;
@@ -13,7 +13,7 @@ import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Step;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Success;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.broker.testing.ScramLogin;
-import io.barnabas.metadata.image.History;
+import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.DelegationTokenRecord;
@@ -33,7 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ScramServerTest {
     private static final long NOW_MS = 1_000;
-    private static final Scram SCRAM = Scram.SHA_256;
+    private static final ScramAlgorithm SCRAM = ScramAlgorithm.SHA_256;
     private static final ScramLogin ALICE = new ScramLogin(SCRAM, "alice", "pencil");
     private static final TokenSecret SECRET = new TokenSecret("key");
     private static final ScramLogin TOKEN = new ScramLogin(SCRAM, "id", SECRET.password("id"), ",tokenauth=true");
@@ -45,7 +45,7 @@ class ScramServerTest {
     @Test
     void provesBothSides() {
         var success = assertInstanceOf(Success.class, logIn(ALICE));
-        assertEquals(Principal.user("alice", Principal.Proof.CREDENTIALS), success.principal());
+        assertEquals(ClientPrincipal.user("alice", ClientPrincipal.Proof.CREDENTIALS), success.principal());
         assertEquals(Long.MAX_VALUE, success.expiresAtMs());
         assertTrue(UTF_8.decode(success.bytes()).toString().startsWith("v="));
     }
@@ -54,7 +54,7 @@ class ScramServerTest {
     @ValueSource(strings = {"a=2Cb=3Dc", "=3D2C", "Jürgen K"})
     void namesMayHaveAnyCharacter(String written) {
         var user = new ScramLogin(SCRAM, written, "pässword", ",other=x");
-        var record = user.record(new byte[1], Scram.MIN_ITERATIONS);
+        var record = user.record(new byte[1], ScramAlgorithm.MIN_ITERATIONS);
         image = image.apply(record);
         assertEquals(
                 record.name(),
@@ -120,7 +120,7 @@ class ScramServerTest {
     @Test
     void theSaltOfAnUnknownNameIsAsKafkasToolsMakeItAndDependsOnTheCluster() {
         var unknown = new ScramLogin(SCRAM, "nobody", "x");
-        image = image.apply(ALICE.record("3k5u0b9vq1x7z2m4n6p8r0t2w".getBytes(UTF_8), Scram.MIN_ITERATIONS));
+        image = image.apply(ALICE.record("3k5u0b9vq1x7z2m4n6p8r0t2w".getBytes(UTF_8), ScramAlgorithm.MIN_ITERATIONS));
         var offer = offer(unknown);
         var salt = new String(Base64.getDecoder().decode(offer.substring(2, offer.indexOf(','))), UTF_8);
         assertTrue(salt.matches("[0-9a-z]{24,26}"), salt);
@@ -134,8 +134,8 @@ class ScramServerTest {
 
     @Test
     void theSaltOfAnUnknownNameIsSecretBeforeThereIsAHistory() {
-        var seed = Scram.SHA_512.hmac(
-                History.FIRST_ERA.getBytes(UTF_8), (SCRAM.mechanism() + "user:nobody").getBytes(UTF_8));
+        var seed = ScramAlgorithm.SHA_512.hmac(
+                MetadataHistory.FIRST_ERA.getBytes(UTF_8), (SCRAM.mechanism() + "user:nobody").getBytes(UTF_8));
         assertNotEquals(
                 "s=" + Base64.getEncoder().encodeToString(Arrays.copyOf(seed, 6)) + ",i=4100",
                 offer(new ScramLogin(SCRAM, "nobody", "x")));
@@ -178,7 +178,7 @@ class ScramServerTest {
 
     @Test
     void refusesTooFewIterations() {
-        image = image.apply(ALICE.record(new byte[1], Scram.MIN_ITERATIONS - 1));
+        image = image.apply(ALICE.record(new byte[1], ScramAlgorithm.MIN_ITERATIONS - 1));
         assertInvalid(logIn(ALICE));
     }
 
@@ -195,13 +195,13 @@ class ScramServerTest {
         var token = new DelegationTokenRecord().tokenId("id").owner("Group:a:b");
         image = WITH_ALICE.apply(token.expirationTimestamp(NOW_MS + 1));
         var success = assertInstanceOf(Success.class, logIn(TOKEN));
-        assertEquals(Principal.user("a:b", Principal.Proof.DELEGATION_TOKEN), success.principal());
+        assertEquals(ClientPrincipal.user("a:b", ClientPrincipal.Proof.DELEGATION_TOKEN), success.principal());
         assertEquals(NOW_MS + 1, success.expiresAtMs());
         assertInvalid(logIn(new ScramLogin(SCRAM, "id", TOKEN.password())));
         assertInvalid(logIn(new ScramLogin(SCRAM, "id", "guess", TOKEN.extensions())));
         assertInvalid(logIn(new ScramLogin(SCRAM, "alice", ALICE.password(), TOKEN.extensions())));
 
-        var withoutSecret = new ScramServer(SCRAM, () -> image, null, () -> NOW_MS, Scram::newSalt).begin();
+        var withoutSecret = new ScramServer(SCRAM, () -> image, null, () -> NOW_MS, ScramAlgorithm::newSalt).begin();
         assertInvalid(withoutSecret.accept(TOKEN.last(challenge(withoutSecret, TOKEN))));
 
         image = WITH_ALICE.apply(token.expirationTimestamp(NOW_MS));
@@ -209,7 +209,7 @@ class ScramServerTest {
     }
 
     private Dialog begin() {
-        return new ScramServer(SCRAM, () -> image, SECRET, () -> NOW_MS, Scram::newSalt).begin();
+        return new ScramServer(SCRAM, () -> image, SECRET, () -> NOW_MS, ScramAlgorithm::newSalt).begin();
     }
 
     private Step logIn(ScramLogin client) {

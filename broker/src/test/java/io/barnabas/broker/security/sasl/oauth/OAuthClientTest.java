@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.client.security.ClientMechanism;
-import io.barnabas.broker.client.security.Jaas;
 import io.barnabas.broker.client.security.JaasEntry;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.OAuthClient;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
@@ -222,7 +222,7 @@ class OAuthClientTest {
     }
 
     private ClientMechanism client(Map<String, String> options) {
-        return OAuthClient.of(SecuritySettings.of(settings), new JaasEntry(Jaas.OAUTH_MODULE, options));
+        return OAuthClient.of(SecuritySettings.of(settings), new JaasEntry(JaasLookup.OAUTH_MODULE, options));
     }
 
     private static OAuthBearerClientInitialResponse sent(ClientMechanism client) throws IOException {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.client.security.Jaas;
+import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.Listener;
@@ -223,7 +223,8 @@ class OAuthServerTest {
     @Test
     void unsignedTokensPassOnlyOnLoopback() {
         settings = new HashMap<>(Map.of(
-                OWN + "sasl.jaas.config", Jaas.OAUTH_MODULE + " required unsecuredValidatorRequiredScope=\"a b\";"));
+                OWN + "sasl.jaas.config",
+                JaasLookup.OAUTH_MODULE + " required unsecuredValidatorRequiredScope=\"a b\";"));
         assertRefusesToStart("would believe unsigned tokens");
         assertThrows(SettingsException.class, () -> server("0.0.0.0"));
         try (var server = server("127.0.0.1")) {
@@ -278,7 +279,7 @@ class OAuthServerTest {
             settings.put(SigningKeys.URL, secure.url());
             assertRefusesToStart("SSLHandshakeException");
 
-            var jaas = new StringBuilder(Jaas.OAUTH_MODULE + " required");
+            var jaas = new StringBuilder(JaasLookup.OAUTH_MODULE + " required");
             authority.trust(Format.PEM).forEach((key, value) -> jaas.append(" " + key + "=\"" + value + "\""));
             settings.put(OWN + "sasl.jaas.config", jaas + ";");
             try (var server = server("")) {

@@ -5,23 +5,23 @@ import java.util.Optional;
 
 import io.barnabas.broker.client.BulkQuotaAdmin;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.broker.client.access.UserAdmin;
-import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Rights;
+import io.barnabas.broker.tool.assess.AssessmentReport.Section;
+import io.barnabas.broker.tool.mirror.ReportedOperations;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.ResourcePattern;
 
 /** Looks at ACLs, quotas and users, and finds out how writers can be stopped. */
 final class AccessSurvey {
     private final Client source;
-    private final Report report;
+    private final AssessmentReport report;
 
-    AccessSurvey(Client source, Report report) {
+    AccessSurvey(Client source, AssessmentReport report) {
         this.source = source;
         this.report = report;
     }
@@ -29,9 +29,9 @@ final class AccessSurvey {
     void readAcls() {
         report.figure("canFence", false);
         report.figure("acls", null);
-        List<Acl> acls;
+        List<AclBinding> acls;
         try {
-            acls = new AclAdmin(source).list(Acl.allOn(ResourcePattern.ANY));
+            acls = new AclAdmin(source).list(AclBinding.allOn(ResourcePattern.ANY));
         } catch (ApiException e) {
             if (e.error() == ErrorCode.SECURITY_DISABLED) {
                 report.figure("acls", 0);
@@ -49,19 +49,20 @@ final class AccessSurvey {
         if (count > 0) {
             report.add(
                     Section.CONTENTS,
-                    Report.count(count, "ACL") + ". The new cluster needs authorizer.class.name to enforce them.");
+                    AssessmentReport.count(count, "ACL")
+                            + ". The new cluster needs authorizer.class.name to enforce them.");
         }
         report.add(
                 Section.DIFFERENCES,
                 "ACLs on the resource \"cluster\" are copied only after you have made the first one in the new cluster,"
                         + " so that they lock nobody out. These principals have some",
                 acls.stream()
-                        .filter(acl -> acl.resource().type() == ResourceType.CLUSTER)
-                        .map(Acl::principal)
+                        .filter(acl -> acl.resource().type() == AclResourceType.CLUSTER)
+                        .map(AclBinding::principal)
                         .distinct()
                         .sorted()
                         .toList());
-        withAuthorizer(!Rights.onCluster(source).lacks(Operation.ALTER));
+        withAuthorizer(!ReportedOperations.onCluster(source).lacks(AclOperation.ALTER));
     }
 
     private void withAuthorizer(boolean mayAlter) {
@@ -96,7 +97,7 @@ final class AccessSurvey {
         if (count > 0) {
             report.add(
                     Section.CONTENTS,
-                    "Quotas for " + Report.count(count, "client")
+                    "Quotas for " + AssessmentReport.count(count, "client")
                             + ". One that applies to this user also slows the copy.");
         }
     }

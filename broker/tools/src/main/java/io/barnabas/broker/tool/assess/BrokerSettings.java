@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import io.barnabas.broker.config.ConfigSynonyms;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.EffectiveKeys;
-import io.barnabas.broker.tool.assess.Report.Section;
+import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 
 /** Sorts the settings that an operator has made by what becomes of them. A mirror copies none of them. */
@@ -36,7 +36,7 @@ final class BrokerSettings {
     private BrokerSettings() {}
 
     /** @param configs those of all brokers */
-    static void judge(List<DescribeConfigsResourceResult> configs, Report report) {
+    static void judge(List<DescribeConfigsResourceResult> configs, AssessmentReport report) {
         var settings = new BrokerSettings();
         configs.stream()
                 .filter(config -> config.configSource() != DEFAULT_CONFIG)
@@ -76,7 +76,7 @@ final class BrokerSettings {
                         .isPresent();
     }
 
-    private void report(Report report) {
+    private void report(AssessmentReport report) {
         report.add(
                 Section.OBSTACLES,
                 "Barnabas enforces only Kafka's ACLs, and cannot load this authorizer. Express its rules as ACLs",

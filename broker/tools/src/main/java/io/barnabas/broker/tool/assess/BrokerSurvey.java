@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.format.Release;
-import io.barnabas.broker.tool.assess.Report.Section;
+import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -29,11 +29,11 @@ final class BrokerSurvey {
     private static final long LONGEST_TRANSACTION_MS = 900_000;
 
     private final Client source;
-    private final Report report;
+    private final AssessmentReport report;
     private final Set<Integer> answering = new TreeSet<>();
     private long longestTransactionMs = LONGEST_TRANSACTION_MS;
 
-    BrokerSurvey(Client source, Report report) {
+    BrokerSurvey(Client source, AssessmentReport report) {
         this.source = source;
         this.report = report;
     }
@@ -56,7 +56,7 @@ final class BrokerSurvey {
         report.figure("metadataVersion", release.orElse(null));
         report.add(
                 Section.CONTENTS,
-                "Cluster " + metadata.clusterId() + " has " + Report.count(addresses.size(), "running broker")
+                "Cluster " + metadata.clusterId() + " has " + AssessmentReport.count(addresses.size(), "running broker")
                         + release.map(name -> ", with the metadata.version " + name)
                                 .orElse("") + ".");
         addresses.keySet().removeAll(answering);

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.client.RetryWindow;
-import io.barnabas.broker.tool.assess.Report.Section;
+import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ListGroupsResponse;
@@ -20,10 +20,10 @@ import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 final class GroupSurvey {
 
     private final Client source;
-    private final Report report;
+    private final AssessmentReport report;
     private final Set<Integer> brokers;
 
-    GroupSurvey(Client source, Report report, Set<Integer> brokers) {
+    GroupSurvey(Client source, AssessmentReport report, Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.brokers = brokers;
@@ -37,7 +37,7 @@ final class GroupSurvey {
         report.figure("groups", groups.size());
         report.add(
                 Section.CONTENTS,
-                Report.count(groups.size(), "group") + ", "
+                AssessmentReport.count(groups.size(), "group") + ", "
                         + named(groups, SourceGroups::hasMembers).size() + " with members.");
         report.add(
                 Section.DIFFERENCES,

@@ -15,15 +15,15 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.config.EffectiveKeys;
-import io.barnabas.broker.tool.assess.Report.Section;
-import io.barnabas.broker.tool.mirror.Rights;
+import io.barnabas.broker.tool.assess.AssessmentReport.Section;
+import io.barnabas.broker.tool.mirror.ReportedOperations;
 import io.barnabas.broker.tool.mirror.TopicChoice;
-import io.barnabas.broker.tool.mirror.copy.SourceTopics;
-import io.barnabas.broker.tool.mirror.copy.TopicConfigs;
+import io.barnabas.broker.tool.mirror.copy.SourceTopicListing;
+import io.barnabas.broker.tool.mirror.copy.TopicConfigTranslator;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
@@ -37,7 +37,7 @@ final class TopicSurvey {
     private static final Pattern OLD_RELEASE = Pattern.compile("0\\.(8|9|10)\\..*");
 
     private final Client source;
-    private final Report report;
+    private final AssessmentReport report;
     private final TopicChoice choice;
     private final Set<Integer> brokers;
     private final List<MetadataResponseTopic> topics;
@@ -45,18 +45,23 @@ final class TopicSurvey {
     private final Map<String, Map<String, String>> configs = new TreeMap<>();
 
     /** @param brokers those that answer */
-    TopicSurvey(Client source, Report report, MetadataResponse metadata, TopicChoice choice, Set<Integer> brokers) {
+    TopicSurvey(
+            Client source,
+            AssessmentReport report,
+            MetadataResponse metadata,
+            TopicChoice choice,
+            Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.choice = choice;
         this.brokers = brokers;
         topics = metadata.topics().stream()
-                .filter(topic -> !SourceTopics.isInternal(topic) && choice.matches(topic.name()))
+                .filter(topic -> !SourceTopicListing.isInternal(topic) && choice.matches(topic.name()))
                 .sorted(Comparator.comparing(MetadataResponseTopic::name))
                 .toList();
         ofAService = metadata.topics().stream()
                 .map(MetadataResponseTopic::name)
-                .filter(name -> SourceTopics.isOfAService(name) && choice.matches(name))
+                .filter(name -> SourceTopicListing.isOfAService(name) && choice.matches(name))
                 .sorted()
                 .toList();
     }
@@ -94,7 +99,7 @@ final class TopicSurvey {
     }
 
     private static boolean mayRead(MetadataResponseTopic topic) {
-        return !new Rights(topic.topicAuthorizedOperations()).lacks(Operation.READ);
+        return !new ReportedOperations(topic.topicAuthorizedOperations()).lacks(AclOperation.READ);
     }
 
     private List<String> named(Predicate<MetadataResponseTopic> kind) {
@@ -141,7 +146,7 @@ final class TopicSurvey {
     }
 
     private void checkConfigs(Collection<DescribeConfigsResult> described) {
-        var defaults = TopicConfigs.builtInDefaults();
+        var defaults = TopicConfigTranslator.builtInDefaults();
         Map<String, List<String>> remarks = new TreeMap<>();
         for (var result : described) {
             var name = result.resourceName();
@@ -149,7 +154,7 @@ final class TopicSurvey {
             result.configs().forEach(config -> values.put(config.name(), config.value()));
             Consumer<String> remark = text ->
                     remarks.computeIfAbsent(text, any -> new ArrayList<>()).add(name);
-            var translation = TopicConfigs.translate(result.configs(), defaults);
+            var translation = TopicConfigTranslator.translate(result.configs(), defaults);
             translation.leftOut().forEach((key, why) -> remark.accept(key + " is left out, because " + why));
             translation.adapted().forEach((key, how) -> remark.accept(key + " " + how));
             EffectiveKeys.idle(translation.configs()).forEach(key -> remark.accept(key + " has no effect"));

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.client.LogBound;
-import io.barnabas.broker.tool.assess.Report.Section;
+import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeProducersResponse.ProducerState;
@@ -26,11 +26,11 @@ final class TransactionSurvey {
             Set.of("Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence");
 
     private final Client source;
-    private final Report report;
+    private final AssessmentReport report;
     private final Set<Integer> brokers;
     private Map<TopicPartition, List<ProducerState>> open = new TreeMap<>();
 
-    TransactionSurvey(Client source, Report report, Set<Integer> brokers) {
+    TransactionSurvey(Client source, AssessmentReport report, Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.brokers = brokers;

@@ -16,7 +16,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.client.PartitionSizes;
 import io.barnabas.broker.text.Size;
-import io.barnabas.broker.tool.assess.Report.Section;
+import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 
@@ -39,10 +39,10 @@ final class VolumeSurvey {
     }
 
     private final Client source;
-    private final Report report;
+    private final AssessmentReport report;
     private final TopicSurvey topics;
     private final Set<Integer> brokers;
-    private final SortedMap<TopicPartition, Samples.Log> logs = new TreeMap<>();
+    private final SortedMap<TopicPartition, RecordSamples.Log> logs = new TreeMap<>();
     private final Map<String, Long> offsets = new HashMap<>();
     private final Map<String, Long> localBytes = new HashMap<>();
     private final Map<String, Double> offsetRates = new HashMap<>();
@@ -51,7 +51,7 @@ final class VolumeSurvey {
     private Map<TopicPartition, Long> firstEnds;
     private long beganMs;
 
-    VolumeSurvey(Client source, Report report, TopicSurvey topics, Set<Integer> brokers) {
+    VolumeSurvey(Client source, AssessmentReport report, TopicSurvey topics, Set<Integer> brokers) {
         this.source = source;
         this.report = report;
         this.topics = topics;
@@ -67,17 +67,17 @@ final class VolumeSurvey {
             long start = Math.min(end, starts.getOrDefault(place, end));
             offsets.merge(place.topic(), end - start, Long::sum);
             if (start < end && readable.contains(place.topic())) {
-                logs.put(place, new Samples.Log(start, end));
+                logs.put(place, new RecordSamples.Log(start, end));
             }
         });
     }
 
     /** The partitions that have records which this user may read. */
-    SortedMap<TopicPartition, Samples.Log> logs() {
+    SortedMap<TopicPartition, RecordSamples.Log> logs() {
         return logs;
     }
 
-    void use(Samples samples) {
+    void use(RecordSamples samples) {
         sampledBytes = samples::bytesPerOffset;
     }
 
@@ -148,8 +148,9 @@ final class VolumeSurvey {
         report.figure("bytesPerSecond", offsetRates.isEmpty() ? null : rate.bytes());
         report.add(
                 Section.CONTENTS,
-                Report.count(volumes.size(), "topic") + " with " + Report.count(partitions, "partition") + " and "
-                        + once + ". With the same numbers of replicas, the copy needs " + disk + " of disk in all.");
+                AssessmentReport.count(volumes.size(), "topic") + " with "
+                        + AssessmentReport.count(partitions, "partition") + " and " + once
+                        + ". With the same numbers of replicas, the copy needs " + disk + " of disk in all.");
         if (!offsetRates.isEmpty()) {
             report.add(
                     Section.CONTENTS,

@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.Errors;
+import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.client.MoveJobAdmin;
-import io.barnabas.broker.client.balance.Plan;
 import io.barnabas.broker.logging.SignalLog;
+import io.barnabas.broker.planner.ReassignmentPlan;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.ApiException;
@@ -50,14 +50,14 @@ public final class MoveCommand {
     private final ClientClock clock;
     private final MoveJobAdmin jobs;
     private final MoveOptions options;
-    private final Report report;
+    private final MoveReport report;
 
     public MoveCommand(Client client, Streams streams, MoveOptions options) {
         this.client = client;
         this.options = options;
         clock = client.clock();
         jobs = new MoveJobAdmin(client);
-        report = new Report(streams, options.json(), clock);
+        report = new MoveReport(streams, options.json(), clock);
     }
 
     /** Shows the plan, and has it carried out if the user has said yes. Throws ApiException with a sentence. */
@@ -85,7 +85,7 @@ public final class MoveCommand {
                 report.step("Node " + task.brokerId() + " is cordoned.");
             }
             if (submitted.get().movesUnderWay() > 0) {
-                report.notice("Continuing " + Report.count(submitted.get().movesUnderWay(), "move")
+                report.notice("Continuing " + MoveReport.count(submitted.get().movesUnderWay(), "move")
                         + " of an earlier command.");
             }
             try {
@@ -139,10 +139,10 @@ public final class MoveCommand {
 
     private Outcome ended(DescribeMoveJobResponse job) {
         var obstacles = job.obstacles().stream()
-                .map(each -> new Plan.Obstacle(each.subject(), each.reason()))
+                .map(each -> new ReassignmentPlan.Obstacle(each.subject(), each.reason()))
                 .toList();
         var outcome = obstacles.isEmpty() ? Outcome.DONE : Outcome.INCOMPLETE;
-        report.end(outcome, Report.summary(job.movesDone(), job.bytesDone(), job.elected()), obstacles);
+        report.end(outcome, MoveReport.summary(job.movesDone(), job.bytesDone(), job.elected()), obstacles);
         return outcome;
     }
 
@@ -168,7 +168,7 @@ public final class MoveCommand {
             try {
                 return Optional.of(call.get());
             } catch (ApiException e) {
-                if (!Errors.isTemporary(e.error()) && e.error() != ErrorCode.OPERATION_NOT_ATTEMPTED) {
+                if (!ErrorCategories.isTemporary(e.error()) && e.error() != ErrorCode.OPERATION_NOT_ATTEMPTED) {
                     throw e;
                 }
                 if (clock.nowMs() >= tellMs && !clock.isInterrupted()) {

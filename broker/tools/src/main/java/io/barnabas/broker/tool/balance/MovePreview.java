@@ -10,17 +10,17 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.ClusterLayoutReader;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.Layouts;
-import io.barnabas.broker.client.Reassignments;
-import io.barnabas.broker.client.balance.BrokerState;
-import io.barnabas.broker.client.balance.JobPlanner;
-import io.barnabas.broker.client.balance.Layout;
-import io.barnabas.broker.client.balance.Move;
-import io.barnabas.broker.client.balance.MoveBatches;
-import io.barnabas.broker.client.balance.PartitionState;
-import io.barnabas.broker.client.balance.Plan;
-import io.barnabas.broker.client.balance.ThrottleRates;
+import io.barnabas.broker.client.ReassignmentAdmin;
+import io.barnabas.broker.planner.BrokerState;
+import io.barnabas.broker.planner.ClusterLayout;
+import io.barnabas.broker.planner.JobPlanner;
+import io.barnabas.broker.planner.MoveBatches;
+import io.barnabas.broker.planner.PartitionMove;
+import io.barnabas.broker.planner.PartitionState;
+import io.barnabas.broker.planner.ReassignmentPlan;
+import io.barnabas.broker.planner.ThrottleRates;
 import io.barnabas.broker.text.Size;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -32,16 +32,16 @@ import io.barnabas.protocol.move.MoveTask;
  * @param minimums the topics that get another min.insync.replicas at the end
  * @param underWay how many reassignments the job would wait for
  */
-record MovePreview(Layout layout, Plan plan, Map<String, Integer> minimums, int underWay) {
+record MovePreview(ClusterLayout layout, ReassignmentPlan plan, Map<String, Integer> minimums, int underWay) {
     static final String MIN_IN_SYNC = "min.insync.replicas";
 
     static MovePreview of(Client client, MoveTask task) {
-        var layout = new Layouts(client).read(Set.of(task.brokerId()));
+        var layout = new ClusterLayoutReader(client).read(Set.of(task.brokerId()));
         var partitions = byId(layout);
-        var ongoing = new ArrayList<Move>();
-        new Reassignments(client).list().forEach((id, found) -> {
+        var ongoing = new ArrayList<PartitionMove>();
+        new ReassignmentAdmin(client).list().forEach((id, found) -> {
             if (partitions.containsKey(id)) {
-                ongoing.add(new Move(id.topic(), id.partition(), found.before(), found.after(), 0, ""));
+                ongoing.add(new PartitionMove(id.topic(), id.partition(), found.before(), found.after(), 0, ""));
             }
         });
         var up = layout.brokers().stream()
@@ -75,7 +75,7 @@ record MovePreview(Layout layout, Plan plan, Map<String, Integer> minimums, int 
         return minimums;
     }
 
-    private static Map<TopicPartition, PartitionState> byId(Layout layout) {
+    private static Map<TopicPartition, PartitionState> byId(ClusterLayout layout) {
         return layout.partitions().stream().collect(Collectors.toMap(PartitionState::id, partition -> partition));
     }
 
@@ -95,12 +95,12 @@ record MovePreview(Layout layout, Plan plan, Map<String, Integer> minimums, int 
         if (plan.moves().stream().allMatch(move -> move.added().isEmpty())) {
             return;
         }
-        var first = new Layouts(client).sizes();
+        var first = new ClusterLayoutReader(client).sizes();
         long beganMs = client.clock().nowMs();
         client.clock().pause(ThrottleRates.SHORTEST_MS);
-        var second = new Layouts(client).sizes();
+        var second = new ClusterLayoutReader(client).sizes();
         long ms = Math.max(ThrottleRates.SHORTEST_MS, client.clock().nowMs() - beganMs);
-        ToLongFunction<Move> writeRate = move -> Math.max(
+        ToLongFunction<PartitionMove> writeRate = move -> Math.max(
                         0,
                         second.getOrDefault(move.partition(), 0L)
                                 - first.getOrDefault(move.partition(), Long.MAX_VALUE))

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 
 /** {@code barnabas cluster add}: one more node for a cluster on this machine. */
 final class AddNode {
@@ -28,7 +28,7 @@ final class AddNode {
     private final ClusterCall call;
     private final LocalCluster cluster;
     private final LocalVoters voters;
-    private final Report report;
+    private final NodeChangeReport report;
     private final int id;
 
     private AddNode(ClusterCall call, LocalCluster cluster, int id) {
@@ -44,9 +44,10 @@ final class AddNode {
         var port = call.options().port(1);
         var cluster = call.target()
                 .local()
-                .orElseThrow(() -> new Refusal("\"cluster add\" adds a node to a cluster that \"cluster start\" has"
-                        + " created on this machine. For any other, write a configuration file on the new machine, run"
-                        + " \"barnabas format --join HOST:PORT --config FILE\" there, and start the node."));
+                .orElseThrow(() -> new CommandRefusedException(
+                        "\"cluster add\" adds a node to a cluster that \"cluster start\" has"
+                                + " created on this machine. For any other, write a configuration file on the new machine, run"
+                                + " \"barnabas format --join HOST:PORT --config FILE\" there, and start the node."));
         cluster.nodes().forEach(cluster::needOwnData);
         if (!call.options().has(ClusterCall.YES)) {
             return new AddNode(call, cluster, choose(cluster, named, call)).add(port, false);
@@ -54,7 +55,8 @@ final class AddNode {
         try (var lock = FileChannel.open(
                 cluster.home().resolve("add.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
-                throw new Refusal("Another \"cluster add\" is at work in " + cluster.home() + ". Wait until it ends.");
+                throw new CommandRefusedException(
+                        "Another \"cluster add\" is at work in " + cluster.home() + ". Wait until it ends.");
             }
             return new AddNode(call, cluster, choose(cluster, named, call)).add(port, true);
         }
@@ -62,7 +64,7 @@ final class AddNode {
 
     private static int choose(LocalCluster cluster, Optional<Integer> named, ClusterCall call)
             throws InterruptedException {
-        var members = new Membership(call.client()).read().ids();
+        var members = new ClusterMembership(call.client()).read().ids();
         if (named.isEmpty()) {
             return cluster.joining().stream()
                     .findFirst()
@@ -71,18 +73,19 @@ final class AddNode {
         int id = named.get();
         if (!cluster.nodes().contains(id) && !cluster.joining().contains(id)) {
             if (members.contains(id)) {
-                throw new Refusal("The cluster has a node " + id + " already, which is not in " + cluster.home() + ".");
+                throw new CommandRefusedException(
+                        "The cluster has a node " + id + " already, which is not in " + cluster.home() + ".");
             }
             if (Files.exists(cluster.directory(id)) || Files.exists(cluster.removedFile(id))) {
-                throw new Refusal("The files of an earlier node " + id + " are still in " + cluster.home()
-                        + ". Choose another number, or leave it out.");
+                throw new CommandRefusedException("The files of an earlier node " + id + " are still in "
+                        + cluster.home() + ". Choose another number, or leave it out.");
             }
         }
         return id;
     }
 
     private int add(Optional<Integer> port, boolean acts) throws IOException, InterruptedException {
-        var membership = new Membership(call.client());
+        var membership = new ClusterMembership(call.client());
         var members = membership.read();
         boolean exists = cluster.nodes().contains(id);
         boolean isFixed = members.isFixed() || voters.areFixed();
@@ -190,20 +193,21 @@ final class AddNode {
         }
     }
 
-    private void start(Membership membership) throws IOException, InterruptedException {
+    private void start(ClusterMembership membership) throws IOException, InterruptedException {
         var processes = new NodeProcesses(cluster, call.invocation());
         if (!processes.ensureRunning(id, report::step) || !membership.awaitBroker(id, () -> processes.isAlive(id))) {
-            throw new Refusal("Node " + id + " has not joined the cluster. Its log is in " + cluster.logs(id)
-                    + ". The same command tries again, and \"barnabas cluster remove " + id + "\" gives it up.");
+            throw new CommandRefusedException("Node " + id + " has not joined the cluster. Its log is in "
+                    + cluster.logs(id) + ". The same command tries again, and \"barnabas cluster remove " + id
+                    + "\" gives it up.");
         }
     }
 
-    private void finish(Members members, boolean raisedDefaults) {
+    private void finish(ClusterMembers members, boolean raisedDefaults) {
         var address = members.brokers().get(id);
         report.tell(
                 "added",
                 "Node " + id + " works at " + address + ". The voters are "
-                        + Report.ids(members.voters().keySet()) + ".",
+                        + NodeChangeReport.ids(members.voters().keySet()) + ".",
                 Map.of(
                         "node",
                         id,

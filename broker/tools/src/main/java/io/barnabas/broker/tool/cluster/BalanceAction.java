@@ -10,7 +10,7 @@ final class BalanceAction {
     private static final String RATE = ClusterCall.RATE;
     private static final String CANCEL = "--cancel";
 
-    static final Action ACTION = new Action(
+    static final ClusterAction ACTION = new ClusterAction(
             "balance", List.of(RATE), List.of(CANCEL, ClusterCall.YES, ClusterCall.JSON), BalanceAction::run);
 
     private BalanceAction() {}

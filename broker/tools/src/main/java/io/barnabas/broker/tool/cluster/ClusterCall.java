@@ -12,14 +12,14 @@ import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.balance.MoveOptions;
-import io.barnabas.broker.tool.launch.Invocation;
-import io.barnabas.broker.tool.launch.Options;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
+import io.barnabas.broker.tool.launch.LauncherOptions;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 
-/** The arguments of an {@link Action}, and the cluster that they name. It connects when a command first needs it. */
+/** The arguments of an {@link ClusterAction}, and the cluster that they name. It connects when a command first needs it. */
 final class ClusterCall implements AutoCloseable {
     static final String YES = "--yes";
     static final String JSON = "--json";
@@ -28,24 +28,24 @@ final class ClusterCall implements AutoCloseable {
     /** Long enough for the election of a controller after one has hung. */
     private static final int RETRY_MS = 30_000;
 
-    private final Options options;
-    private final Invocation invocation;
+    private final LauncherOptions options;
+    private final LauncherInvocation invocation;
     private final ClientPlatform platform;
-    private Target target;
+    private TargetCluster target;
     private ClientSecurity security;
     private Client client;
 
-    ClusterCall(Options options, Invocation invocation, ClientPlatform platform) {
+    ClusterCall(LauncherOptions options, LauncherInvocation invocation, ClientPlatform platform) {
         this.platform = platform;
         this.options = options;
         this.invocation = invocation;
     }
 
-    Options options() {
+    LauncherOptions options() {
         return options;
     }
 
-    Invocation invocation() {
+    LauncherInvocation invocation() {
         return invocation;
     }
 
@@ -69,15 +69,15 @@ final class ClusterCall implements AutoCloseable {
         return new MoveOptions(options.has(YES), options.has(JSON), rate);
     }
 
-    Report report() {
-        return new Report(invocation.out(), options.has(JSON));
+    NodeChangeReport report() {
+        return new NodeChangeReport(invocation.out(), options.has(JSON));
     }
 
     /** The node that the user has named. */
     Optional<Integer> node() {
         return options.word("node").map(given -> {
             if (!given.matches("[0-9]{1,10}") || Long.parseLong(given) > Integer.MAX_VALUE) {
-                throw new Refusal("\"" + given + "\" is not the number of a node.");
+                throw new CommandRefusedException("\"" + given + "\" is not the number of a node.");
             }
             return Integer.valueOf(given);
         });
@@ -92,12 +92,12 @@ final class ClusterCall implements AutoCloseable {
 
     /** The folder of the cluster on this machine, which may not exist. */
     LocalCluster folder() {
-        return Target.folder(options, invocation);
+        return TargetCluster.folder(options, invocation);
     }
 
-    Target target() {
+    TargetCluster target() {
         if (target == null) {
-            target = Target.of(options, invocation);
+            target = TargetCluster.of(options, invocation);
         }
         return target;
     }
@@ -120,8 +120,8 @@ final class ClusterCall implements AutoCloseable {
                     .flatMap(LocalCluster::clusterId)
                     .filter(own -> !own.equals(answering))
                     .isPresent()) {
-                throw new Refusal("A node of another cluster answers at a port of the cluster in " + folder().home()
-                        + ". Stop it, or give this cluster other ports.");
+                throw new CommandRefusedException("A node of another cluster answers at a port of the cluster in "
+                        + folder().home() + ". Stop it, or give this cluster other ports.");
             }
             client.waitForBrokers(RETRY_MS);
         }
@@ -151,8 +151,8 @@ final class ClusterCall implements AutoCloseable {
         var alive = cluster.nodes().stream().filter(nodes::isAlive).toList();
         var sentences = new ArrayList<>(List.of(silence.getMessage()));
         if (!alive.isEmpty()) {
-            sentences.add(
-                    "These nodes run, and may be starting or waiting for a controller: " + Report.ids(alive) + ".");
+            sentences.add("These nodes run, and may be starting or waiting for a controller: "
+                    + NodeChangeReport.ids(alive) + ".");
         }
         sentences.addAll(
                 ClusterQuestions.electorate(platform, new LocalVoters(cluster).openAddresses(), ClientSecurity.NONE)

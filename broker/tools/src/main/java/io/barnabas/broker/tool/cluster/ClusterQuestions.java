@@ -172,7 +172,7 @@ final class ClusterQuestions {
         if (controller >= 0 && lacksMajority(voters, nodes) && stepsDown(address, broker.retryFor(SILENCE_MS))) {
             controller = -1;
         }
-        var electorate = Electorate.UNKNOWN;
+        var electorate = RequiredVoters.UNKNOWN;
         if (controller < 0 || areVotesInDoubt) {
             var answering = nodes.stream()
                     .filter(node -> node.status() != ClusterState.Status.DOWN)
@@ -189,7 +189,7 @@ final class ClusterQuestions {
     }
 
     /** Asks nodes, or their controllers, whose votes an election needs. Nodes that do not answer are left out. */
-    static Electorate electorate(ClientPlatform platform, List<HostPort> nodes, ClientSecurity security) {
+    static RequiredVoters electorate(ClientPlatform platform, List<HostPort> nodes, ClientSecurity security) {
         var reports = nodes.stream()
                 .map(address -> platform.meanwhile(() -> {
                     try (var node = client(platform, address, CONTROLLER_MS, security)) {
@@ -199,7 +199,7 @@ final class ClusterQuestions {
                     }
                 }))
                 .toList();
-        return Electorate.of(reports.stream().map(CompletableFuture::join).toList());
+        return RequiredVoters.of(reports.stream().map(CompletableFuture::join).toList());
     }
 
     /**

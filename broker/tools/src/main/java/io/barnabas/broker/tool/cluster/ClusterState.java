@@ -232,7 +232,7 @@ record ClusterState(
             lines.add("No controller is active: more than half of the controllers "
                     + (voters.isEmpty() ? "" : voters + " ") + "must run.");
         }
-        lines.addAll(new Electorate(voters, refusingVoters).sentences(controllerId >= 0));
+        lines.addAll(new RequiredVoters(voters, refusingVoters).sentences(controllerId >= 0));
         silentVoters.stream()
                 .filter(voter -> nodes.stream().noneMatch(node -> node.id() == voter && node.status() == Status.DOWN))
                 .forEach(voter -> lines.add("Controller " + voter + " does not answer the active controller."));

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.client.Errors;
+import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.tool.balance.MoveJobNotice;
 import io.barnabas.broker.tool.restore.StrayReplica;
 import io.barnabas.protocol.ApiException;
@@ -20,7 +20,11 @@ import io.barnabas.protocol.ApiException;
  * @param dataOption see {@link ClusterState#lines}
  */
 record ClusterStatus(
-        Report report, Optional<Integer> node, boolean waits, Optional<String> dataOption, ClientClock clock) {
+        NodeChangeReport report,
+        Optional<Integer> node,
+        boolean waits,
+        Optional<String> dataOption,
+        ClientClock clock) {
     /** The exit code if the cluster responds but something is wrong. */
     private static final int NOT_WHOLE = 2;
 
@@ -61,7 +65,7 @@ record ClusterStatus(
                 }
                 obstacle = node.flatMap(state::obstacleToRestart).orElse("Not all nodes are up and in sync.");
             } catch (ApiException e) {
-                if (!mayWait || !Errors.isTemporary(e.error())) {
+                if (!mayWait || !ErrorCategories.isTemporary(e.error())) {
                     throw e;
                 }
                 obstacle = e.getMessage().replace('\n', ' ');

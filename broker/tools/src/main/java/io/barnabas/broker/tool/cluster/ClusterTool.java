@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.text.Spelling;
-import io.barnabas.broker.tool.launch.Invocation;
-import io.barnabas.broker.tool.launch.Options;
-import io.barnabas.broker.tool.launch.Refusal;
-import io.barnabas.broker.tool.launch.Usage;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
+import io.barnabas.broker.tool.launch.HelpTexts;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
+import io.barnabas.broker.tool.launch.LauncherOptions;
 import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.protocol.ApiException;
 
@@ -26,27 +26,27 @@ public final class ClusterTool {
 
     private static final List<String> FLAGS_OF_START = List.of("--wait", StartAndStop.SECURE);
 
-    private static final List<Action> ACTIONS = List.of(
-            new Action("start", OF_START, FLAGS_OF_START, StartAndStop::start),
-            new Action("status", OF_START, List.of("--wait", StartAndStop.SECURE, JSON), ClusterStatus::run),
-            new Action("stop", OF_START, FLAGS_OF_START, StartAndStop::stop),
-            new Action("kill", OF_START, FLAGS_OF_START, StartAndStop::kill),
-            new Action("add", List.of("--port"), List.of(YES, JSON), AddNode::run),
-            new Action("remove", List.of(RATE), List.of(RemoveNode.WAIT, YES, JSON), RemoveNode::run),
+    private static final List<ClusterAction> ACTIONS = List.of(
+            new ClusterAction("start", OF_START, FLAGS_OF_START, StartAndStop::start),
+            new ClusterAction("status", OF_START, List.of("--wait", StartAndStop.SECURE, JSON), ClusterStatus::run),
+            new ClusterAction("stop", OF_START, FLAGS_OF_START, StartAndStop::stop),
+            new ClusterAction("kill", OF_START, FLAGS_OF_START, StartAndStop::kill),
+            new ClusterAction("add", List.of("--port"), List.of(YES, JSON), AddNode::run),
+            new ClusterAction("remove", List.of(RATE), List.of(RemoveNode.WAIT, YES, JSON), RemoveNode::run),
             BalanceAction.ACTION,
-            new Action("upgrade", List.of(), List.of(YES, JSON), Upgrade::run));
+            new ClusterAction("upgrade", List.of(), List.of(YES, JSON), UpgradeAction::run));
 
     private ClusterTool() {}
 
     /** Returns the exit code. */
-    public static int run(List<String> words, Invocation invocation) throws IOException, InterruptedException {
+    public static int run(List<String> words, LauncherInvocation invocation) throws IOException, InterruptedException {
         return run(words, invocation, ClientPlatform.SYSTEM);
     }
 
-    public static int run(List<String> words, Invocation invocation, ClientPlatform platform)
+    public static int run(List<String> words, LauncherInvocation invocation, ClientPlatform platform)
             throws IOException, InterruptedException {
         if (words.isEmpty()) {
-            invocation.err().print(Usage.of(COMMAND));
+            invocation.err().print(HelpTexts.of(COMMAND));
             return 1;
         }
         var name = words.get(0);
@@ -54,14 +54,14 @@ public final class ClusterTool {
             return help(invocation);
         }
         var action = action(name);
-        var options = new Options(COMMAND, words.subList(1, words.size()), withValue(action), action.flags());
+        var options = new LauncherOptions(COMMAND, words.subList(1, words.size()), withValue(action), action.flags());
         if (options.wantsHelp()) {
             return help(invocation);
         }
         try (var call = new ClusterCall(options, invocation, platform)) {
             return action.work().run(call);
         } catch (ApiException e) {
-            throw new Refusal(e.getMessage()
+            throw new CommandRefusedException(e.getMessage()
                     + MissingRight.explain(e.error(), List.of(COMMAND + " " + name))
                             .map("\n"::concat)
                             .orElse(""));
@@ -70,7 +70,7 @@ public final class ClusterTool {
 
     /** The words that may follow "cluster". */
     public static List<String> actions() {
-        return ACTIONS.stream().map(Action::name).toList();
+        return ACTIONS.stream().map(ClusterAction::name).toList();
     }
 
     /** The options of one of the {@link #actions}. */
@@ -81,21 +81,21 @@ public final class ClusterTool {
                 .toList();
     }
 
-    private static Action action(String name) {
+    private static ClusterAction action(String name) {
         return ACTIONS.stream()
                 .filter(action -> action.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> Usage.wrongCall(
+                .orElseThrow(() -> HelpTexts.wrongCall(
                         COMMAND, "There is no command cluster " + name + "." + Spelling.suggestion(name, actions())));
     }
 
-    private static List<String> withValue(Action action) {
-        return Stream.concat(action.withValue().stream(), Target.OPTIONS.stream())
+    private static List<String> withValue(ClusterAction action) {
+        return Stream.concat(action.withValue().stream(), TargetCluster.OPTIONS.stream())
                 .toList();
     }
 
-    private static int help(Invocation invocation) {
-        invocation.out().print(Usage.of(COMMAND));
+    private static int help(LauncherInvocation invocation) {
+        invocation.out().print(HelpTexts.of(COMMAND));
         return 0;
     }
 }

@@ -14,7 +14,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 
 /**
  * Compares the addresses in the file of a joining node with those that the cluster reports. It connects to none of
@@ -26,14 +26,14 @@ final class JoiningAddresses {
     private static final Set<String> LOOPBACK = Set.of(LOCALHOST, "127.0.0.1", "::1");
 
     private final BrokerConfig config;
-    private final Members members;
+    private final ClusterMembers members;
     private final Consumer<String> warnings;
     private final List<Known> brokers = new ArrayList<>();
     private final List<Known> controllers = new ArrayList<>();
 
     private record Known(int node, HostPort address) {}
 
-    JoiningAddresses(BrokerConfig config, Client client, Members members, Consumer<String> warnings) {
+    JoiningAddresses(BrokerConfig config, Client client, ClusterMembers members, Consumer<String> warnings) {
         this.config = config;
         this.members = members;
         this.warnings = warnings;
@@ -82,7 +82,7 @@ final class JoiningAddresses {
                         + ", which is the address of node " + other + ". Give this node its own in listeners and"
                         + " advertised.listeners.";
                 if (isForOthers && (members.isUnfenced(other) || members.isLiveVoter(other))) {
-                    throw new Refusal(sentence);
+                    throw new CommandRefusedException(sentence);
                 }
                 warnings.accept(sentence);
             }
@@ -113,7 +113,7 @@ final class JoiningAddresses {
                 .anyMatch(id -> nodesAt(voters.get(id), controllers).noneMatch(id::equals));
         if (hasOtherAddress || !voters.keySet().equals(members.voters().keySet())) {
             var actual = controllers.isEmpty()
-                    ? Report.ids(members.voters().keySet())
+                    ? NodeChangeReport.ids(members.voters().keySet())
                     : controllers.stream()
                             .map(known -> known.node() + "@" + known.address())
                             .collect(Collectors.joining(","));
@@ -130,7 +130,7 @@ final class JoiningAddresses {
                                 + ". It needs the addresses of the controllers" + whereControllersAre() + "."))
                 .toList();
         if (!sentences.isEmpty() && sentences.size() == addresses.size()) {
-            throw new Refusal(sentences.get(0));
+            throw new CommandRefusedException(sentences.get(0));
         }
         sentences.forEach(warnings);
     }

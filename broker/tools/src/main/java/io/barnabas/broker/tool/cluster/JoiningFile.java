@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.text.Spelling;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 
 /** Finds the slips in the file of a joining node that show without asking the cluster. */
 final class JoiningFile {
@@ -25,14 +25,14 @@ final class JoiningFile {
                 var sentence = "The value of " + key + " includes the # and what follows it. A comment needs a line of"
                         + " its own.";
                 if (DIRECTORIES.contains(key)) {
-                    throw new Refusal(sentence);
+                    throw new CommandRefusedException(sentence);
                 }
                 warnings.accept(sentence);
             }
             if (usesDefault
                     && !ConfigTable.BROKER.contains(key)
                     && Spelling.nearest(key, List.of("log.dirs", "log.dir")).isPresent()) {
-                throw new Refusal(key + " is no setting, so the data would be in "
+                throw new CommandRefusedException(key + " is no setting, so the data would be in "
                         + config.logDirs().get(0) + ". Did you mean log.dirs?");
             }
         });

@@ -11,7 +11,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.protocol.ApiException;
 
 /**
@@ -50,8 +50,9 @@ record JoiningListeners(int broker, Map<String, String> settings) {
                     + " through " + theirs;
             // While a cluster moves to another listener, its brokers have both.
             if (!ownNames.contains(theirs) || !theirNames.contains(own)) {
-                throw new Refusal(difference + ", so they could not copy each other's records. Give this node a"
-                        + " listener " + theirs + ", and set " + INTER_BROKER + "=" + theirs + ".");
+                throw new CommandRefusedException(
+                        difference + ", so they could not copy each other's records. Give this node a" + " listener "
+                                + theirs + ", and set " + INTER_BROKER + "=" + theirs + ".");
             }
             warnings.accept(difference + ". This works only while all brokers have both.");
         }
@@ -67,7 +68,7 @@ record JoiningListeners(int broker, Map<String, String> settings) {
                 var difference = "The listener " + name + " has the protocol " + protocol + " here, but "
                         + theirProtocol + " at broker " + broker + ". Change listener.security.protocol.map.";
                 if (name.equals(own) || name.equals(theirs)) {
-                    throw new Refusal(difference);
+                    throw new CommandRefusedException(difference);
                 }
                 warnings.accept(difference);
             }

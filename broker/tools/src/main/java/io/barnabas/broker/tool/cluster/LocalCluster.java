@@ -24,7 +24,7 @@ import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.QuorumVoter;
 import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.broker.tool.process.NodeSettings;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.protocol.Uuid;
@@ -183,10 +183,11 @@ record LocalCluster(Path home) {
     void need(Optional<Integer> node) {
         var ids = nodes();
         if (ids.isEmpty()) {
-            throw new Refusal("There is no cluster in " + home + ". \"barnabas cluster start\" creates one.");
+            throw new CommandRefusedException(
+                    "There is no cluster in " + home + ". \"barnabas cluster start\" creates one.");
         }
         if (node.isPresent() && !ids.contains(node.get())) {
-            throw new Refusal("There is no node " + node.get() + " in " + home + ". The nodes are "
+            throw new CommandRefusedException("There is no node " + node.get() + " in " + home + ". The nodes are "
                     + ids.stream().map(String::valueOf).collect(Collectors.joining(" ")) + ".");
         }
     }
@@ -210,8 +211,9 @@ record LocalCluster(Path home) {
             boolean isOfOtherPlace = named.endsWith(own.getFileName())
                     && (Files.notExists(named) || Files.exists(named.resolveSibling(file(id).getFileName())));
             if (isOfOtherPlace && Files.isDirectory(own) && !isSame(named, own)) {
-                throw new Refusal("The cluster was copied or moved: " + file(id) + " still has log.dirs=" + named
-                        + ". Change this to " + own + ", and do the same for the other nodes.");
+                throw new CommandRefusedException(
+                        "The cluster was copied or moved: " + file(id) + " still has log.dirs=" + named
+                                + ". Change this to " + own + ", and do the same for the other nodes.");
             }
         }
     }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.format.DirectoryIdentity;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.protocol.Uuid;
 
 /** Decides which nodes of a cluster on this machine vote, and keeps their addresses in all files. */
@@ -37,7 +37,7 @@ record LocalVoters(LocalCluster cluster) {
     }
 
     /** The controllers that could get a vote now. */
-    List<Integer> running(Members members) {
+    List<Integer> running(ClusterMembers members) {
         return controllers().stream().filter(members::isUnfenced).toList();
     }
 
@@ -48,7 +48,7 @@ record LocalVoters(LocalCluster cluster) {
                         !cluster.settings(id).text("controller.quorum.voters").isEmpty());
     }
 
-    void promote(int id, Membership membership) throws IOException, InterruptedException {
+    void promote(int id, ClusterMembership membership) throws IOException, InterruptedException {
         var settings = cluster.settings(id);
         var named = settings.text("metadata.log.dir");
         var directory = named.isEmpty()
@@ -61,7 +61,8 @@ record LocalVoters(LocalCluster cluster) {
     private String listener(int id) {
         return cluster.settings(id).list("controller.listener.names").stream()
                 .findFirst()
-                .orElseThrow(() -> new Refusal(cluster.file(id) + " does not set controller.listener.names."));
+                .orElseThrow(() ->
+                        new CommandRefusedException(cluster.file(id) + " does not set controller.listener.names."));
     }
 
     /** The addresses of the controller listeners that need neither TLS nor authentication. */
@@ -82,7 +83,8 @@ record LocalVoters(LocalCluster cluster) {
                 .map(listener -> HostPort.parse(listener.substring(prefix.length())))
                 .map(found -> found.host().isEmpty() ? new HostPort("localhost", found.port()) : found)
                 .findFirst()
-                .orElseThrow(() -> new Refusal(cluster.file(id) + " has no listener " + prefix + "HOST:PORT."));
+                .orElseThrow(() ->
+                        new CommandRefusedException(cluster.file(id) + " has no listener " + prefix + "HOST:PORT."));
     }
 
     /** Names all controllers in all files, so that a node finds the quorum whichever of them are removed later. */

@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.quorum.InitialVoters;
 import io.barnabas.broker.format.DirectoryIdentity;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.MetaProperties;
 
@@ -75,7 +75,7 @@ record NewNode(LocalCluster cluster, int id, boolean isController) {
         return cluster.nodes().stream()
                 .filter(other -> cluster.settings(other).list("process.roles").containsAll(roles))
                 .findFirst()
-                .orElseThrow(() -> new Refusal("No node in " + cluster.home() + " has process.roles="
+                .orElseThrow(() -> new CommandRefusedException("No node in " + cluster.home() + " has process.roles="
                         + String.join(",", roles) + ", so there is no configuration to copy."));
     }
 
@@ -117,7 +117,7 @@ record NewNode(LocalCluster cluster, int id, boolean isController) {
     private static int port(String listener) {
         var port = listener.substring(listener.lastIndexOf(':') + 1);
         if (!port.matches("[0-9]{1,5}")) {
-            throw new Refusal("The listener " + listener + " does not end with a port.");
+            throw new CommandRefusedException("The listener " + listener + " does not end with a port.");
         }
         return Integer.parseInt(port);
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 
 /**
  * The ports of a node of a new cluster on this machine.
@@ -40,7 +40,7 @@ record NodePorts(int clients, int controller, int brokers, int page) {
                 port = Math.max(port, FIRST_PAGE);
             }
             if (port > HIGHEST) {
-                throw new Refusal(
+                throw new CommandRefusedException(
                         "There are not " + count + " free ports from " + from + " on. Choose a lower one with --port.");
             }
             if ((port == from || !WELL_KNOWN.contains(port)) && isFree.test(port)) {
@@ -61,8 +61,8 @@ record NodePorts(int clients, int controller, int brokers, int page) {
         return IntStream.rangeClosed(from, HIGHEST)
                 .filter(port -> !WELL_KNOWN.contains(port) && isFree.test(port))
                 .findFirst()
-                .orElseThrow(() ->
-                        new Refusal("There is no free port from " + from + " on. Choose a lower one with --port."));
+                .orElseThrow(() -> new CommandRefusedException(
+                        "There is no free port from " + from + " on. Choose a lower one with --port."));
     }
 
     @SuppressWarnings("AddressSelection") // The nodes listen on exactly this address.

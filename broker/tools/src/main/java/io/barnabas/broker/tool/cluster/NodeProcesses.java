@@ -15,20 +15,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.config.AdminListener;
-import io.barnabas.broker.tool.launch.Daemon;
-import io.barnabas.broker.tool.launch.Invocation;
-import io.barnabas.broker.tool.launch.Refusal;
-import io.barnabas.broker.tool.launch.Signals;
+import io.barnabas.broker.tool.launch.BackgroundBroker;
+import io.barnabas.broker.tool.launch.BrokerSignals;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.process.BrokerProcess;
 
 /** Starts and stops the nodes of a cluster on this machine. */
 final class NodeProcesses {
     private final LocalCluster cluster;
-    private final Invocation call;
+    private final LauncherInvocation call;
     /** The nodes that were running when the command began, by id. */
     private final Map<Integer, BrokerProcess> running = new TreeMap<>();
 
-    private final Map<Integer, Daemon> launched = new TreeMap<>();
+    private final Map<Integer, BackgroundBroker> launched = new TreeMap<>();
     private final long beganNanos = System.nanoTime();
 
     private enum Outcome {
@@ -37,7 +37,7 @@ final class NodeProcesses {
         FAILED
     }
 
-    NodeProcesses(LocalCluster cluster, Invocation call) {
+    NodeProcesses(LocalCluster cluster, LauncherInvocation call) {
         this.cluster = cluster;
         this.call = call;
         var all = BrokerProcess.all();
@@ -70,7 +70,7 @@ final class NodeProcesses {
 
     void needOneRunning() {
         if (running.isEmpty()) {
-            throw new Refusal("No node of the cluster in " + cluster.home() + " is running. "
+            throw new CommandRefusedException("No node of the cluster in " + cluster.home() + " is running. "
                     + startCommand(Optional.empty()) + " starts all nodes.");
         }
     }
@@ -78,7 +78,7 @@ final class NodeProcesses {
     /** Whether a node's process lives that ran when the command began, or that it has started. */
     boolean isAlive(int id) {
         return Optional.ofNullable(launched.get(id))
-                .map(Daemon::handle)
+                .map(BackgroundBroker::handle)
                 .or(() -> Optional.ofNullable(running.get(id)).map(BrokerProcess::handle))
                 .filter(ProcessHandle::isAlive)
                 .isPresent();
@@ -122,8 +122,12 @@ final class NodeProcesses {
     }
 
     private void launch(int id) throws IOException {
-        var daemon = Daemon.start(
-                call, cluster.settings(id), List.of(cluster.file(id).toString()), cluster.logs(id), Daemon.USUAL_NAME);
+        var daemon = BackgroundBroker.start(
+                call,
+                cluster.settings(id),
+                List.of(cluster.file(id).toString()),
+                cluster.logs(id),
+                BackgroundBroker.USUAL_NAME);
         launched.put(id, daemon);
         if (daemon.outputBegin().isPresent()) {
             PendingStart.begin(
@@ -174,7 +178,7 @@ final class NodeProcesses {
     }
 
     /** Returns false if the node has ended. What a single start would print goes into its file start.out. */
-    private boolean report(int id, Daemon daemon, boolean withOthers, Consumer<String> sentences)
+    private boolean report(int id, BackgroundBroker daemon, boolean withOthers, Consumer<String> sentences)
             throws IOException, InterruptedException {
         var lines = new ArrayList<String>();
         try {
@@ -182,7 +186,7 @@ final class NodeProcesses {
             lines.add(state);
             sentences.accept("Node " + id + ": " + state);
             return true;
-        } catch (Refusal failed) {
+        } catch (CommandRefusedException failed) {
             lines.add(failed.getMessage());
             call.err().println("barnabas: Node " + id + " did not start:\n" + String.join("\n", lines));
             return false;
@@ -209,7 +213,7 @@ final class NodeProcesses {
     }
 
     /** What a command needs at its end to find this cluster; empty for the usual folder. */
-    static String dataOption(LocalCluster cluster, Invocation call) {
+    static String dataOption(LocalCluster cluster, LauncherInvocation call) {
         return cluster.home().equals(call.here().resolve("cluster")) ? "" : " --data " + shellWord(cluster.home());
     }
 
@@ -220,13 +224,13 @@ final class NodeProcesses {
 
     private void end(String signal, Optional<Integer> node) throws IOException, InterruptedException {
         if (node.isPresent() && !running.containsKey(node.get())) {
-            throw new Refusal("Node " + node.get() + " is not running.");
+            throw new CommandRefusedException("Node " + node.get() + " is not running.");
         }
         needOneRunning();
         var processes = node.map(id -> List.of(running.get(id))).orElse(List.copyOf(running.values()));
         for (var process : processes) {
-            Signals.send(signal, process);
+            BrokerSignals.send(signal, process);
         }
-        Signals.awaitEnd(processes, notice -> {});
+        BrokerSignals.awaitEnd(processes, notice -> {});
     }
 }

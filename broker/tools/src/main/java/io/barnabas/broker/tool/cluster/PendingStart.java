@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-import io.barnabas.broker.tool.launch.Daemon;
+import io.barnabas.broker.tool.launch.BackgroundBroker;
 import io.barnabas.broker.tool.launch.StartLog;
 
 /**
@@ -40,7 +40,7 @@ final class PendingStart {
 
     static PendingStart of(Path logs, ProcessHandle process) throws IOException {
         var mark = logs.resolve(NAME);
-        var output = logs.resolve(Daemon.USUAL_NAME + ".out");
+        var output = logs.resolve(BackgroundBroker.USUAL_NAME + ".out");
         var text = Files.exists(mark) && Files.exists(output) ? Files.readString(mark) : "";
         long position = text.matches(process.pid() + " [0-9]{1,18}") ? Long.parseLong(text.split(" ", -1)[1]) : -1;
         boolean isPending = position >= 0 && position <= Files.size(output);

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.barnabas.broker.client.balance.BrokerState;
-import io.barnabas.broker.client.balance.Layout;
-import io.barnabas.broker.client.balance.PartitionState;
+import io.barnabas.broker.planner.BrokerState;
+import io.barnabas.broker.planner.ClusterLayout;
+import io.barnabas.broker.planner.PartitionState;
 
 /** Says why a cluster cannot do without a node. Each reason continues "Node N cannot be removed: ". No I/O. */
 final class RemovalRules {
@@ -21,7 +21,8 @@ final class RemovalRules {
      * @param working the voters that run
      * @param successors the running nodes that get a vote before it loses its own
      */
-    static Optional<String> ofQuorum(int id, Members members, Set<Integer> working, Collection<Integer> successors) {
+    static Optional<String> ofQuorum(
+            int id, ClusterMembers members, Set<Integer> working, Collection<Integer> successors) {
         if (!members.voters().containsKey(id)) {
             return Optional.empty();
         }
@@ -39,7 +40,7 @@ final class RemovalRules {
                 .toList();
         if (2 * (left - down.size()) <= left) {
             return Optional.of("more than half of the " + left + " other voters must run, and these do not: "
-                    + Report.ids(down) + ". Start or remove them first.");
+                    + NodeChangeReport.ids(down) + ". Start or remove them first.");
         }
         return Optional.empty();
     }
@@ -50,7 +51,7 @@ final class RemovalRules {
      * @param defaultReplicas {@code default.replication.factor}
      * @param minInsync the cluster's {@code min.insync.replicas}
      */
-    static Optional<String> ofReplicas(int id, Layout layout, int defaultReplicas, int minInsync) {
+    static Optional<String> ofReplicas(int id, ClusterLayout layout, int defaultReplicas, int minInsync) {
         var others =
                 layout.brokers().stream().filter(broker -> broker.id() != id).toList();
         var up = others.stream().filter(BrokerState::up).map(BrokerState::id).toList();
@@ -96,7 +97,7 @@ final class RemovalRules {
     }
 
     private static String liftCordons(List<Integer> brokers) {
-        var ids = Report.ids(brokers);
+        var ids = NodeChangeReport.ids(brokers);
         boolean isOne = brokers.size() == 1;
         return (isOne ? "Broker " + ids + " is" : "Brokers " + ids + " are")
                 + " cordoned. Lift that with \"barnabas config unset broker " + (isOne ? ids : "N") + " " + CORDON

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
+import io.barnabas.broker.client.ClusterLayoutReader;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.Layouts;
-import io.barnabas.broker.client.balance.Layout;
+import io.barnabas.broker.planner.ClusterLayout;
 import io.barnabas.broker.tool.balance.MoveCommand;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.move.MoveTask;
@@ -32,8 +32,8 @@ final class RemoveNode {
 
     private final ClusterCall call;
     private final int id;
-    private final Report report;
-    private final Membership membership;
+    private final NodeChangeReport report;
+    private final ClusterMembership membership;
     private final ConfigAdmin configs;
     private final Optional<LocalCluster> folder;
     /** The folder, if this node has its file there. */
@@ -43,7 +43,7 @@ final class RemoveNode {
         this.call = call;
         this.id = id;
         report = call.report();
-        membership = new Membership(call.client());
+        membership = new ClusterMembership(call.client());
         configs = new ConfigAdmin(call.client());
         // Also if the user has named it by an address, or "cluster start" would bring the node back.
         var clusterId = membership.read().clusterId();
@@ -120,7 +120,7 @@ final class RemoveNode {
     }
 
     /** Many clients know only one address, and the commands for topics try localhost:9092. */
-    private void tellAddresses(Members before) {
+    private void tellAddresses(ClusterMembers before) {
         var others = before.brokers().entrySet().stream()
                 .filter(broker -> broker.getKey() != id && before.isUnfenced(broker.getKey()))
                 .map(Map.Entry::getValue)
@@ -133,8 +133,8 @@ final class RemoveNode {
     }
 
     /** A controller without a vote is in no list, and an interrupted command may have left its last steps. */
-    private int removeTraces(Members members, boolean acts) throws IOException, InterruptedException {
-        var sentence = "The cluster has no node " + id + ". Its nodes are " + Report.ids(members.ids()) + ".";
+    private int removeTraces(ClusterMembers members, boolean acts) throws IOException, InterruptedException {
+        var sentence = "The cluster has no node " + id + ". Its nodes are " + NodeChangeReport.ids(members.ids()) + ".";
         if (acts) {
             forget();
         }
@@ -142,7 +142,7 @@ final class RemoveNode {
         return 0;
     }
 
-    private List<String> steps(Members members, boolean isBroker, boolean runs, List<Integer> successors) {
+    private List<String> steps(ClusterMembers members, boolean isBroker, boolean runs, List<Integer> successors) {
         var steps = new ArrayList<String>();
         if (members.isUnfenced(id)) {
             steps.add("cordon it, so that it gets no new replicas");
@@ -162,7 +162,7 @@ final class RemoveNode {
     }
 
     /** Returns the nodes that get a vote in its place. */
-    private List<Integer> checkQuorum(Members members) throws InterruptedException {
+    private List<Integer> checkQuorum(ClusterMembers members) throws InterruptedException {
         if (!members.voters().containsKey(id)) {
             return List.of();
         }
@@ -183,7 +183,7 @@ final class RemoveNode {
         return successors;
     }
 
-    private void checkReplicas(Members members) {
+    private void checkReplicas(ClusterMembers members) {
         var layout = layout();
         int defaultReplicas = 1;
         int minInsync = 1;
@@ -207,12 +207,12 @@ final class RemoveNode {
 
     private void refuseIf(Optional<String> reason) {
         if (reason.isPresent()) {
-            throw new Refusal("Node " + id + " cannot be removed: " + reason.get());
+            throw new CommandRefusedException("Node " + id + " cannot be removed: " + reason.get());
         }
     }
 
-    private Layout layout() {
-        return new Layouts(call.client()).read(Set.of(id));
+    private ClusterLayout layout() {
+        return new ClusterLayoutReader(call.client()).read(Set.of(id));
     }
 
     /** Also counts the replicas that a reassignment is still taking away. */
@@ -227,8 +227,9 @@ final class RemoveNode {
         // A broker answers for the controller only when it has the controller's metadata itself.
         membership.read();
         if (hasReplicas()) {
-            throw new Refusal("Node " + id + " still has replicas, so it stays in the cluster. The same command goes on"
-                    + " from here, and \"barnabas cluster balance --cancel\" gives up and lifts its cordon.");
+            throw new CommandRefusedException(
+                    "Node " + id + " still has replicas, so it stays in the cluster. The same command goes on"
+                            + " from here, and \"barnabas cluster balance --cancel\" gives up and lifts its cordon.");
         }
     }
 
@@ -246,7 +247,7 @@ final class RemoveNode {
     }
 
     /** A running node would register again. Returns whether it has stopped. */
-    private boolean awaitStop(Members before) throws InterruptedException {
+    private boolean awaitStop(ClusterMembers before) throws InterruptedException {
         boolean isBroker = before.brokers().containsKey(id);
         if (isBroker && !membership.runs(id)) {
             return true;
@@ -280,7 +281,7 @@ final class RemoveNode {
             }
         }
         if (membership.read().brokers().containsKey(id)) {
-            Membership.change(call.clock(), this::uncordon);
+            ClusterMembership.change(call.clock(), this::uncordon);
         }
         membership.unregister(id);
     }

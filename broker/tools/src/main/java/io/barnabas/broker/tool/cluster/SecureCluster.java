@@ -15,17 +15,17 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
 import io.barnabas.broker.security.users.ScramRecords;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.LoginFiles;
-import io.barnabas.broker.tool.security.Secrets;
+import io.barnabas.broker.tool.security.SecretFiles;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.ResourcePattern;
 
 /** What {@code barnabas cluster start --secure} adds to a cluster on this machine. */
 record SecureCluster(LocalCluster cluster) {
@@ -52,56 +52,56 @@ record SecureCluster(LocalCluster cluster) {
 
     /** Writes the certificates, the administrator's files and the configuration of new nodes. */
     void create(List<NodePorts> ports) throws IOException, InterruptedException {
-        var authority = Authority.create(Secrets.folder(secrets()));
+        var authority = CertificateAuthority.create(SecretFiles.folder(secrets()));
         Files.writeString(authorityFile(), authority.certificate());
-        var metricsToken = Secrets.generate();
-        Secrets.write(secrets().resolve("metrics.token"), metricsToken + "\n");
+        var metricsToken = SecretFiles.generate();
+        SecretFiles.write(secrets().resolve("metrics.token"), metricsToken + "\n");
         List<String> configurations = new ArrayList<>();
         for (int id = 1; id <= ports.size(); id++) {
             var keystore = secrets().resolve("node-" + id + ".p12");
             var password = authority.issue("node-" + id, keystore);
             configurations.add(cluster.configuration(id, ports, listeners(ports.get(id - 1)))
                     + security(ports.size(), keystore, password, metricsToken));
-            Secrets.folder(cluster.directory(id));
+            SecretFiles.folder(cluster.directory(id));
         }
         cluster.format(ports, configurations);
         createAdministrator(ports, configurations);
         cluster.begin();
         for (int id = 1; id <= ports.size(); id++) {
-            Secrets.write(cluster.file(id), configurations.get(id - 1));
+            SecretFiles.write(cluster.file(id), configurations.get(id - 1));
         }
         cluster.complete();
     }
 
     /** Whether the cluster was created with --secure, and so can sign the certificate of another node. */
     boolean hasAuthority() {
-        return Authority.exists(secrets()) && exists(cluster);
+        return CertificateAuthority.exists(secrets()) && exists(cluster);
     }
 
     /** Creates the certificate and the private directory of one more node, and puts the keystore into its file. */
     void equip(int id, NodeFile file) throws IOException, InterruptedException {
         var keystore = secrets().resolve("node-" + id + ".p12");
-        var authority = Authority.open(secrets());
+        var authority = CertificateAuthority.open(secrets());
         try {
             file.set("ssl.keystore.location", keystore)
                     .set("ssl.keystore.password", authority.issue("node-" + id, keystore));
         } finally {
             authority.discard();
         }
-        Secrets.folder(cluster.directory(id));
+        SecretFiles.folder(cluster.directory(id));
     }
 
     /** Nodes read super.users only when they start. Until then, an ACL gives the new node its rights. */
     void admit(int id, Client client) throws IOException, InterruptedException {
         changeSuperUsers(users -> users.add(principal(id)));
         writeServers();
-        Membership.change(client.clock(), () -> new AclAdmin(client).create(List.of(rights(id))));
+        ClusterMembership.change(client.clock(), () -> new AclAdmin(client).create(List.of(rights(id))));
     }
 
     void dismiss(int id, Client client) throws IOException, InterruptedException {
         changeSuperUsers(users -> users.remove(principal(id)));
         writeServers();
-        Membership.change(client.clock(), () -> new AclAdmin(client).delete(List.of(rights(id))));
+        ClusterMembership.change(client.clock(), () -> new AclAdmin(client).delete(List.of(rights(id))));
     }
 
     /** The nodes that the administrator's files named at first may all be removed. */
@@ -120,8 +120,9 @@ record SecureCluster(LocalCluster cluster) {
         return "User:CN=node-" + id;
     }
 
-    private static Acl rights(int id) {
-        return new Acl(ResourcePattern.CLUSTER, principal(id), Acl.WILDCARD, Operation.ALL, Permission.ALLOW);
+    private static AclBinding rights(int id) {
+        return new AclBinding(
+                ResourcePattern.CLUSTER, principal(id), AclBinding.WILDCARD, AclOperation.ALL, AclPermission.ALLOW);
     }
 
     private void changeSuperUsers(Predicate<Set<String>> change) throws IOException {
@@ -139,8 +140,8 @@ record SecureCluster(LocalCluster cluster) {
     }
 
     private void createAdministrator(List<NodePorts> ports, List<String> configurations) throws IOException {
-        var password = Secrets.generate();
-        var credentials = Stream.of(Scram.values())
+        var password = SecretFiles.generate();
+        var credentials = Stream.of(ScramAlgorithm.values())
                 .map(mechanism -> ScramRecords.of(mechanism, ADMIN, password))
                 .toList();
         for (var configuration : configurations) {
@@ -148,9 +149,9 @@ record SecureCluster(LocalCluster cluster) {
         }
         var servers = ports.stream().map(own -> "127.0.0.1:" + own.clients()).collect(Collectors.joining(","));
         var files = new LoginFiles(
-                LoginFiles.connection(servers, authorityFile()), ADMIN, password, List.of(Scram.values()));
-        Secrets.write(cluster.adminFile(), files.forJava());
-        Secrets.write(librdkafkaFile(), files.forLibrdkafka());
+                LoginFiles.connection(servers, authorityFile()), ADMIN, password, List.of(ScramAlgorithm.values()));
+        SecretFiles.write(cluster.adminFile(), files.forJava());
+        SecretFiles.write(librdkafkaFile(), files.forLibrdkafka());
     }
 
     private static String listeners(NodePorts ports) {

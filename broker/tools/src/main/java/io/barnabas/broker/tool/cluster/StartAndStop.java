@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 
-import io.barnabas.broker.tool.launch.Invocation;
-import io.barnabas.broker.tool.launch.Options;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
+import io.barnabas.broker.tool.launch.LauncherOptions;
 
 /** The commands start, stop and kill, which work on the processes of a cluster on this machine. */
 final class StartAndStop {
@@ -43,14 +43,15 @@ final class StartAndStop {
     }
 
     /** Returns whether it has created the cluster. */
-    private static boolean createIfNew(LocalCluster cluster, Options options, Optional<Integer> node, Invocation call)
+    private static boolean createIfNew(
+            LocalCluster cluster, LauncherOptions options, Optional<Integer> node, LauncherInvocation call)
             throws IOException, InterruptedException {
         var nodes = options.value("--nodes");
         var port = options.port(1);
         boolean isSecure = options.has(SECURE);
         if (!cluster.nodes().isEmpty()) {
             if (nodes.isPresent() || port.isPresent()) {
-                throw new Refusal("The cluster in " + cluster.home()
+                throw new CommandRefusedException("The cluster in " + cluster.home()
                         + " already exists, so this command cannot change its nodes and ports. Leave out --nodes and"
                         + " --port, or choose another --data."
                         + (nodes.isPresent()
@@ -58,7 +59,7 @@ final class StartAndStop {
                                 : ""));
             }
             if (isSecure && !SecureCluster.exists(cluster)) {
-                throw new Refusal("The cluster in " + cluster.home() + " was created without " + SECURE
+                throw new CommandRefusedException("The cluster in " + cluster.home() + " was created without " + SECURE
                         + ". Secure it as docs/guides/secure-running.md describes, or choose another --data.");
             }
             return false;

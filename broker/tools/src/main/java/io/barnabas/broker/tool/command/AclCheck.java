@@ -11,22 +11,21 @@ import java.util.Set;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.AclWords;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.acl.Decision;
-import io.barnabas.broker.client.acl.Decision.WithoutAcl;
-import io.barnabas.broker.client.acl.Host;
-import io.barnabas.broker.client.acl.Rule;
-import io.barnabas.broker.client.acl.Rules;
-import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Json;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclDecision;
+import io.barnabas.protocol.acl.AclDecision.WithoutAcl;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclRules;
+import io.barnabas.protocol.acl.ClientHost;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 
 /** {@code barnabas acl check}: applies a broker's own rules to the ACLs and settings that the cluster reports. */
 final class AclCheck {
@@ -52,21 +51,21 @@ final class AclCheck {
     private final Call call;
     private final String principal;
     private final ResourcePattern resource;
-    private final Operation operation;
+    private final AclOperation operation;
     private final Optional<InetAddress> address;
     private final List<String> notes = new ArrayList<>();
 
-    private record Verdict(boolean allows, String decidedBy, String reason, Optional<Acl> acl) {}
+    private record Verdict(boolean allows, String decidedBy, String reason, Optional<AclBinding> acl) {}
 
-    private AclCheck(Call call, Acl asked) {
+    private AclCheck(Call call, AclBinding asked) {
         this.call = call;
         principal = asked.principal();
         resource = asked.resource();
         operation = asked.operation();
         address = call.value(AclCommands.HOST).map(AclWords::address);
-        if (operation == Operation.ALL
+        if (operation == AclOperation.ALL
                 || resource.patternType() == PatternType.PREFIXED
-                || resource.name().equals(Acl.WILDCARD)) {
+                || resource.name().equals(AclBinding.WILDCARD)) {
             throw new IllegalArgumentException(
                     "A broker checks one operation on one resource, so name no prefix, no star and not \"all\".");
         }
@@ -75,7 +74,7 @@ final class AclCheck {
     /** Checks each operation that "acl allow" would grant for the same words. */
     private static void run(Call call) {
         var words = call.words();
-        var checks = AclWords.acls(Permission.ALLOW, words.get(0), words.get(1), words.subList(2, 3), null).stream()
+        var checks = AclWords.acls(AclPermission.ALLOW, words.get(0), words.get(1), words.subList(2, 3), null).stream()
                 .map(asked -> new AclCheck(call, asked))
                 .toList();
         var verdicts =
@@ -96,8 +95,8 @@ final class AclCheck {
 
     private void print(Verdict verdict) {
         call.out()
-                .println(Escapes.name(principal + (verdict.allows() ? " may " : " may not ") + AclWords.word(operation)
-                        + " " + AclWords.word(resource) + ". " + verdict.reason()));
+                .println(TerminalEscapes.name(principal + (verdict.allows() ? " may " : " may not ")
+                        + AclWords.word(operation) + " " + AclWords.word(resource) + ". " + verdict.reason()));
         notes.forEach(call.out()::println);
     }
 
@@ -117,10 +116,10 @@ final class AclCheck {
     }
 
     private Verdict verdict(Client client) {
-        List<Acl> acls;
+        List<AclBinding> acls;
         try {
             acls = new AclAdmin(client)
-                    .list(Acl.allOn(new ResourcePattern(resource.type(), resource.name(), PatternType.MATCH)));
+                    .list(AclBinding.allOn(new ResourcePattern(resource.type(), resource.name(), PatternType.MATCH)));
         } catch (ApiException e) {
             if (e.error() != ErrorCode.SECURITY_DISABLED) {
                 throw e;
@@ -128,10 +127,10 @@ final class AclCheck {
             return new Verdict(true, "NO_AUTHORIZER", "The broker has no authorizer.", Optional.empty());
         }
         var settings = settings(client);
-        Map<Rule, Acl> byRule = new LinkedHashMap<>();
+        Map<AclBinding, AclBinding> byRule = new LinkedHashMap<>();
         acls.forEach(acl -> byRule.put(rule(acl, isLeftOut(acl) ? NOWHERE : acl.host()), acl));
         var decision = decide(
-                Rules.of(Rules.superUsers(settings.get(SUPER_USERS)), "true".equalsIgnoreCase(settings.get(OPEN)))
+                AclRules.of(AclRules.superUsers(settings.get(SUPER_USERS)), "true".equalsIgnoreCase(settings.get(OPEN)))
                         .with(byRule.keySet()));
         if (decision != WithoutAcl.SUPER_USER) {
             acls.forEach(acl -> noteOtherHost(acl, decision));
@@ -145,8 +144,8 @@ final class AclCheck {
         if (decision instanceof WithoutAcl without) {
             return new Verdict(decision.allows(), without.name(), reason(without), Optional.empty());
         }
-        var acl = byRule.get((Rule) decision);
-        boolean isImplied = acl.operation() != operation && acl.operation() != Operation.ALL;
+        var acl = byRule.get((AclBinding) decision);
+        boolean isImplied = acl.operation() != operation && acl.operation() != AclOperation.ALL;
         return new Verdict(
                 decision.allows(),
                 "ACL",
@@ -177,32 +176,26 @@ final class AclCheck {
         return settings.containsKey(key) && settings.get(key) == null;
     }
 
-    private boolean isLeftOut(Acl acl) {
-        return address.isEmpty() && !acl.host().equals(Acl.WILDCARD);
+    private boolean isLeftOut(AclBinding acl) {
+        return address.isEmpty() && !acl.host().equals(AclBinding.WILDCARD);
     }
 
-    private void noteOtherHost(Acl acl, Decision decision) {
+    private void noteOtherHost(AclBinding acl, AclDecision decision) {
         if (isLeftOut(acl)
-                && decide(Rules.of(Set.of(), false).with(List.of(rule(acl, Acl.WILDCARD)))) instanceof Rule matching
+                && decide(AclRules.of(Set.of(), false).with(List.of(rule(acl, AclBinding.WILDCARD))))
+                        instanceof AclBinding matching
                 && matching.allows() != decision.allows()) {
             notes.add("The answer may depend on --host, because of this ACL: " + AclWords.line(acl));
         }
     }
 
-    private Decision decide(Rules rules) {
-        var host = new Host(address.orElse(InetAddress.getLoopbackAddress()));
+    private AclDecision decide(AclRules rules) {
+        var host = new ClientHost(address.orElse(InetAddress.getLoopbackAddress()));
         return rules.decide(principal, host, operation.code(), resource.type().code(), resource.name());
     }
 
-    private static Rule rule(Acl acl, String host) {
-        return new Rule(
-                acl.resource().type().code(),
-                acl.resource().name(),
-                acl.resource().patternType().code(),
-                acl.principal(),
-                host,
-                acl.operation().code(),
-                acl.permission().code());
+    private static AclBinding rule(AclBinding acl, String host) {
+        return new AclBinding(acl.resource(), acl.principal(), host, acl.operation(), acl.permission());
     }
 
     private static String reason(WithoutAcl decision) {

@@ -5,18 +5,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.access.AclRole;
 import io.barnabas.broker.client.access.AclWords;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
-import io.barnabas.broker.client.access.Role;
 import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 import joptsimple.OptionParser;
 
 /** {@code barnabas acl}. */
@@ -39,13 +39,13 @@ final class AclCommands {
                     RULE,
                     "Grants permissions, such as: alice consumer 'topic:shop-*' group:billing, or bob read,describe-configs topic:a",
                     AclCommands::hostOption,
-                    call -> add(call, Permission.ALLOW)),
+                    call -> add(call, AclPermission.ALLOW)),
             new Command(
                     "acl deny",
                     RULE,
                     "Forbids operations, whatever other ACLs allow. The USER '*' is everybody.",
                     AclCommands::hostOption,
-                    call -> add(call, Permission.DENY)),
+                    call -> add(call, AclPermission.DENY)),
             new Command(
                     "acl remove",
                     RULE,
@@ -81,7 +81,7 @@ final class AclCommands {
                 .map(on -> new ResourcePattern(on.type(), on.name(), PatternType.MATCH))
                 .orElse(ResourcePattern.ANY);
         var acls = new AclAdmin(call.client())
-                .list(Acl.allOn(filter)).stream()
+                .list(AclBinding.allOn(filter)).stream()
                         .filter(acl ->
                                 user.isEmpty() || List.of(user.get(), "User:*").contains(acl.principal()))
                         .toList();
@@ -92,7 +92,7 @@ final class AclCommands {
         }
     }
 
-    private static Table forPeople(List<Acl> acls) {
+    private static Table forPeople(List<AclBinding> acls) {
         var table = new Table("permission", "principal", "operation", "resource", "host");
         acls.forEach(acl -> table.row(
                 AclWords.word(acl.permission()),
@@ -104,7 +104,7 @@ final class AclCommands {
     }
 
     /** With the names of Kafka's APIs. */
-    static Table forPrograms(List<Acl> acls) {
+    static Table forPrograms(List<AclBinding> acls) {
         var table = new Table("permission", "principal", "operation", "resourceType", "name", "patternType", "host");
         acls.forEach(acl -> table.row(
                 acl.permission(),
@@ -117,9 +117,9 @@ final class AclCommands {
         return table;
     }
 
-    private static void add(Call call, Permission permission) {
-        var hosts = call.has(HOST) ? call.values(HOST) : List.of(Acl.WILDCARD);
-        Set<Acl> acls = new LinkedHashSet<>();
+    private static void add(Call call, AclPermission permission) {
+        var hosts = call.has(HOST) ? call.values(HOST) : List.of(AclBinding.WILDCARD);
+        Set<AclBinding> acls = new LinkedHashSet<>();
         hosts.forEach(host -> acls.addAll(named(call, permission, host)));
         new AclAdmin(call.client()).create(acls);
         acls.forEach(acl -> call.out().println("Added: " + AclWords.line(acl)));
@@ -128,17 +128,17 @@ final class AclCommands {
                         .all()
                         .keySet())
                 .forEach(call.streams().err()::println);
-        boolean lacksGroup = permission == Permission.ALLOW
-                && AclWords.has(call.words().get(1), Role.CONSUMER)
-                && acls.stream().noneMatch(acl -> acl.resource().type() == ResourceType.GROUP);
+        boolean lacksGroup = permission == AclPermission.ALLOW
+                && AclWords.has(call.words().get(1), AclRole.CONSUMER)
+                && acls.stream().noneMatch(acl -> acl.resource().type() == AclResourceType.GROUP);
         if (lacksGroup) {
             call.streams().err().println("To consume in a group, the user also needs group:NAME.");
         }
     }
 
     private static void remove(Call call) {
-        var permission = call.has(DENY) ? Permission.DENY : Permission.ALLOW;
-        List<Acl> filters = new ArrayList<>();
+        var permission = call.has(DENY) ? AclPermission.DENY : AclPermission.ALLOW;
+        List<AclBinding> filters = new ArrayList<>();
         call.values(HOST).forEach(host -> filters.addAll(named(call, permission, host)));
         if (!call.has(HOST)) {
             filters.addAll(named(call, permission, null));
@@ -154,7 +154,7 @@ final class AclCommands {
     }
 
     /** The ACLs that the words of the call name. Without a host, they are filters for all hosts. */
-    private static List<Acl> named(Call call, Permission permission, String host) {
+    private static List<AclBinding> named(Call call, AclPermission permission, String host) {
         var words = call.words();
         return AclWords.acls(permission, words.get(0), words.get(1), words.subList(2, words.size()), host);
     }

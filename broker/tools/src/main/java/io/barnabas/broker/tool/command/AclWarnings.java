@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclWords;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
-import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 
 /**
  * Finds ACLs that are valid, but probably cover nothing of what was meant. They are no errors, because a topic or a user
@@ -27,13 +27,14 @@ final class AclWarnings {
     private AclWarnings() {}
 
     /** The cluster is asked only if an ACL is in doubt. A user who may not ask gets fewer warnings. */
-    static List<String> of(Collection<Acl> acls, Supplier<Set<String>> topics, Supplier<Set<String>> scramUsers) {
+    static List<String> of(
+            Collection<AclBinding> acls, Supplier<Set<String>> topics, Supplier<Set<String>> scramUsers) {
         var warnings = new ArrayList<String>();
-        acls.stream().map(Acl::principal).distinct().forEach(principal -> ofPrincipal(principal, scramUsers)
+        acls.stream().map(AclBinding::principal).distinct().forEach(principal -> ofPrincipal(principal, scramUsers)
                 .ifPresent(warnings::add));
-        acls.stream().map(Acl::resource).distinct().forEach(resource -> ofResource(resource, topics)
+        acls.stream().map(AclBinding::resource).distinct().forEach(resource -> ofResource(resource, topics)
                 .ifPresent(warnings::add));
-        return warnings.stream().map(Escapes::name).toList();
+        return warnings.stream().map(TerminalEscapes::name).toList();
     }
 
     private static Optional<String> ofPrincipal(String principal, Supplier<Set<String>> scramUsers) {
@@ -41,10 +42,10 @@ final class AclWarnings {
             return Optional.empty();
         }
         var name = principal.substring(AclWords.USER_TYPE.length());
-        if (name.equals(Acl.WILDCARD) || name.equals("ANONYMOUS")) {
+        if (name.equals(AclBinding.WILDCARD) || name.equals("ANONYMOUS")) {
             return Optional.empty();
         }
-        if (name.contains(Acl.WILDCARD)) {
+        if (name.contains(AclBinding.WILDCARD)) {
             return Optional.of("Users have no patterns, apart from '*' for everybody. The ACL applies only to a user"
                     + " with the name " + name + ".");
         }
@@ -59,14 +60,14 @@ final class AclWarnings {
         var name = resource.name();
         boolean isPrefix = resource.patternType() == PatternType.PREFIXED;
         var notRegex = "ACLs take no regular expressions: " + AclWords.word(resource) + " covers only ";
-        if (!name.equals(Acl.WILDCARD) && REGEX_SYNTAX.matcher(name).find()) {
+        if (!name.equals(AclBinding.WILDCARD) && REGEX_SYNTAX.matcher(name).find()) {
             return Optional.of(notRegex + (isPrefix ? "names that begin with \"" : "the name \"") + name + "\".");
         }
         if (!isPrefix || !name.endsWith(".")) {
             return Optional.empty();
         }
         var shorter = name.substring(0, name.length() - 1);
-        boolean isTopic = resource.type() == ResourceType.TOPIC;
+        boolean isTopic = resource.type() == AclResourceType.TOPIC;
         // Nobody can list the names of future groups, but "com.example." is a usual prefix and "billing-." is not.
         boolean isPlausible = isTopic
                 ? orNone(topics).stream().anyMatch(topic -> topic.startsWith(name))

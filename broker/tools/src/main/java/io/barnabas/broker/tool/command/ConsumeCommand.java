@@ -6,17 +6,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.GroupMember;
-import io.barnabas.broker.client.GroupSettings;
+import io.barnabas.broker.client.GroupMemberSettings;
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.client.PartitionReader;
 import io.barnabas.broker.client.ReaderSettings;
 import io.barnabas.broker.client.RecordSource;
 import io.barnabas.broker.client.Subscription;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.tool.terminal.Heap;
+import io.barnabas.broker.client.WaitDeadline;
 import io.barnabas.broker.tool.terminal.Interruption;
+import io.barnabas.broker.tool.terminal.OutOfMemoryAdvice;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -45,7 +45,7 @@ final class ConsumeCommand {
     private final PartitionReader reader;
     private final RecordPrinter printer;
     private final Map<TopicPartition, Long> ends = new HashMap<>();
-    private Deadline nextSearch = Deadline.now();
+    private WaitDeadline nextSearch = WaitDeadline.now();
 
     private ConsumeCommand(Call call, Interruption interruption) {
         this.call = call;
@@ -80,7 +80,7 @@ final class ConsumeCommand {
         try (var interruption = new Interruption()) {
             new ConsumeCommand(call, interruption).consume();
         } catch (OutOfMemoryError e) {
-            throw Heap.exhausted(e);
+            throw OutOfMemoryAdvice.exhausted(e);
         }
     }
 
@@ -95,10 +95,10 @@ final class ConsumeCommand {
                     "With --group the group decides on partitions and offsets: leave out --partition and --from.");
         }
         call.words().forEach(topic -> call.topics().ready(topic, false));
-        var settings = GroupSettings.of(call.value(GROUP).orElseThrow());
+        var settings = GroupMemberSettings.of(call.value(GROUP).orElseThrow());
         try (var member =
                 new GroupMember(call.client(), call.topics(), reader, Subscription.of(call.words()), settings)) {
-            var patience = Deadline.in(call.client().retryMs());
+            var patience = WaitDeadline.in(call.client().retryMs());
             call.client().giveUpWhen(interruption::requested);
             while (!member.hasBegun() && !interruption.requested() && printer.wantsMore()) {
                 member.poll(WAIT_MS, printer);
@@ -139,7 +139,7 @@ final class ConsumeCommand {
             } catch (ApiException e) {
                 // The partitions count as silent if this goes on.
             }
-            nextSearch = Deadline.in(WAIT_MS);
+            nextSearch = WaitDeadline.in(WAIT_MS);
         }
         unread.removeIf(partition -> ends.containsKey(partition) && reader.hasReached(partition, ends.get(partition)));
         if (!unread.isEmpty()

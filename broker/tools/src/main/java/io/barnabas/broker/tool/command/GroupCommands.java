@@ -11,11 +11,11 @@ import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.PartitionAdmin;
-import io.barnabas.broker.client.ShareOffsets;
+import io.barnabas.broker.client.ShareGroupOffsets;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -96,9 +96,9 @@ final class GroupCommands {
             boolean isOfConsumers = group.readsTopics()
                     && !group.isShareGroup()
                     && !group.type().equals(GroupDescription.STREAMS);
-            String kind = isOfConsumers ? "group " : Escapes.name(group.protocol()) + " group ";
+            String kind = isOfConsumers ? "group " : TerminalEscapes.name(group.protocol()) + " group ";
             call.out()
-                    .println(kind + Escapes.name(group.id()) + ", " + group.state() + ", " + members
+                    .println(kind + TerminalEscapes.name(group.id()) + ", " + group.state() + ", " + members
                             + (members == 1 ? " member" : " members") + ", coordinated by broker " + group.coordinator()
                             + "\n");
         }
@@ -143,7 +143,7 @@ final class GroupCommands {
     /** Returns the offsets that a group had, and changes them if the user has asked for that. */
     private static Map<TopicPartition, Long> move(Call call, String id, Map<TopicPartition, Long> offsets) {
         if (new AnyGroups(call.client()).isShareGroup(id)) {
-            var group = new ShareOffsets(call.client(), id);
+            var group = new ShareGroupOffsets(call.client(), id);
             Map<TopicPartition, Long> before = new HashMap<>();
             group.stored().forEach((partition, stored) -> before.put(partition, stored.start()));
             if (call.has(EXECUTE)) {

@@ -5,8 +5,8 @@ import java.util.Map;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Spelling;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
@@ -85,6 +85,6 @@ final class GroupConfigAdvice {
     }
 
     private void say(String line) {
-        call.streams().err().println(Escapes.name(line));
+        call.streams().err().println(TerminalEscapes.name(line));
     }
 }

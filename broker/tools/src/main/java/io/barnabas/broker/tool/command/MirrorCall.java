@@ -12,8 +12,8 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.tool.mirror.CommandOutput;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.LoginFiles;
@@ -45,7 +45,7 @@ final class MirrorCall implements AutoCloseable {
     private final List<Client> sources = new ArrayList<>();
     private ClientFile sourceFile;
     private ClientSecurity sourceSecurity;
-    private Migration migration;
+    private MirrorClusters migration;
     private boolean needsReader;
 
     private MirrorCall(Call call) {
@@ -131,13 +131,13 @@ final class MirrorCall implements AutoCloseable {
         return clock;
     }
 
-    Output output() {
+    CommandOutput output() {
         return output;
     }
 
-    Migration migration() {
+    MirrorClusters migration() {
         if (migration == null) {
-            migration = new Migration(call.client().useClock(clock), this::recordedSource, output);
+            migration = new MirrorClusters(call.client().useClock(clock), this::recordedSource, output);
         }
         return migration;
     }

@@ -2,10 +2,10 @@ package io.barnabas.broker.tool.command;
 
 import java.util.List;
 
-import io.barnabas.broker.tool.assess.Assessment;
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.check.Depth;
-import io.barnabas.broker.tool.mirror.check.Verify;
+import io.barnabas.broker.tool.assess.ClusterAssessment;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.check.VerificationDepth;
+import io.barnabas.broker.tool.mirror.check.VerifyCommand;
 
 /** The commands of a migration that only read. */
 final class MirrorCheckCommands {
@@ -43,7 +43,8 @@ final class MirrorCheckCommands {
     private static void verify(Call call) {
         try (var mirror = MirrorCall.open(call)) {
             var topics = mirror.topics();
-            if (!new Verify(mirror.migration()).run(topics, call.has(FULL) ? Depth.FULL : Depth.SAMPLES)) {
+            if (!new VerifyCommand(mirror.migration())
+                    .run(topics, call.has(FULL) ? VerificationDepth.FULL : VerificationDepth.SAMPLES)) {
                 call.endWith(MirrorCall.NO);
             }
         }
@@ -56,8 +57,8 @@ final class MirrorCheckCommands {
         }
         try (var mirror = MirrorCall.open(call)) {
             var topics = mirror.topics();
-            var servers = mirror.from().orElseThrow(() -> new IllegalArgumentException(Migration.NO_SERVERS));
-            var report = new Assessment(mirror.source(servers), mirror.output()).run(topics, seconds * 1_000L);
+            var servers = mirror.from().orElseThrow(() -> new IllegalArgumentException(MirrorClusters.NO_SERVERS));
+            var report = new ClusterAssessment(mirror.source(servers), mirror.output()).run(topics, seconds * 1_000L);
             mirror.output().result(report.json(), report.lines());
             if (report.hasObstacles()) {
                 call.endWith(MirrorCall.NO);

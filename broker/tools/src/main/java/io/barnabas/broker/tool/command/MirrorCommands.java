@@ -8,13 +8,13 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.tool.balance.MoveOptions;
-import io.barnabas.broker.tool.mirror.copy.Finish;
 import io.barnabas.broker.tool.mirror.copy.FromOffsets;
-import io.barnabas.broker.tool.mirror.copy.Passwords;
-import io.barnabas.broker.tool.mirror.copy.Recopy;
-import io.barnabas.broker.tool.mirror.copy.Start;
+import io.barnabas.broker.tool.mirror.copy.MirrorFinishCommand;
+import io.barnabas.broker.tool.mirror.copy.MirrorStartCommand;
+import io.barnabas.broker.tool.mirror.copy.MirrorStatusCommand;
+import io.barnabas.broker.tool.mirror.copy.RecopyCommand;
+import io.barnabas.broker.tool.mirror.copy.ScramPasswordFile;
 import io.barnabas.broker.tool.mirror.copy.StartOptions;
-import io.barnabas.broker.tool.mirror.copy.Status;
 import io.barnabas.broker.tool.mirror.copy.SyncRuns;
 import io.barnabas.broker.tool.terminal.TextFile;
 import joptsimple.OptionParser;
@@ -132,7 +132,7 @@ final class MirrorCommands {
                     FromOffsets.parse(call.values(FROM_OFFSET)),
                     passwords(call),
                     call.has(WITHOUT_ACLS));
-            new Start(mirror.migration()).run(options, mirror.isConfirmed());
+            new MirrorStartCommand(mirror.migration()).run(options, mirror.isConfirmed());
         }
     }
 
@@ -150,9 +150,11 @@ final class MirrorCommands {
         return replicas.map(OptionalInt::of).orElse(OptionalInt.empty());
     }
 
-    private static Passwords passwords(Call call) throws IOException {
+    private static ScramPasswordFile passwords(Call call) throws IOException {
         var file = call.value(PASSWORDS);
-        return file.isPresent() ? Passwords.parse(TextFile.read(file.get()), file.get()) : Passwords.NONE;
+        return file.isPresent()
+                ? ScramPasswordFile.parse(TextFile.read(file.get()), file.get())
+                : ScramPasswordFile.NONE;
     }
 
     private static void sync(Call call) throws IOException {
@@ -169,7 +171,7 @@ final class MirrorCommands {
     private static void status(Call call) {
         try (var mirror = MirrorCall.open(call)) {
             mirror.endWhenNobodyReads();
-            var status = new Status(mirror.migration());
+            var status = new MirrorStatusCommand(mirror.migration());
             if (!(call.has(WATCH) ? status.watch(mirror.topics()) : status.show(mirror.topics()))) {
                 call.endWith(MirrorCall.NO);
             }
@@ -178,14 +180,14 @@ final class MirrorCommands {
 
     private static void recopy(Call call) {
         try (var mirror = MirrorCall.open(call)) {
-            new Recopy(mirror.migration())
+            new RecopyCommand(mirror.migration())
                     .run(call.words(), FromOffsets.parse(call.values(FROM_OFFSET)), mirror.isConfirmed());
         }
     }
 
     private static void finish(Call call) {
         try (var mirror = MirrorCall.open(call)) {
-            new Finish(mirror.migration()).run(mirror.isConfirmed());
+            new MirrorFinishCommand(mirror.migration()).run(mirror.isConfirmed());
         }
     }
 }

@@ -5,12 +5,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.move.Back;
-import io.barnabas.broker.tool.mirror.move.Cancel;
+import io.barnabas.broker.tool.mirror.move.BackCommand;
+import io.barnabas.broker.tool.mirror.move.CancelCommand;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
-import io.barnabas.broker.tool.mirror.move.Detach;
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.DetachCommand;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import joptsimple.OptionParser;
 
 /** The commands of {@code barnabas mirror} that change where applications write. */
@@ -35,21 +35,21 @@ final class MirrorMoveCommands {
                     "",
                     "Lifts the write block that an unfinished cut-over has left at the source.",
                     MirrorMoveCommands::commonOptions,
-                    call -> run(
-                            call, mirror -> new Cancel(mirror.migration()).run(mirror.topics(), mirror.isConfirmed()))),
+                    call -> run(call, mirror -> new CancelCommand(mirror.migration())
+                            .run(mirror.topics(), mirror.isConfirmed()))),
             new Command(
                     "mirror detach",
                     "",
                     "Makes the copy writable for a rehearsal, without touching the source.",
                     MirrorMoveCommands::commonOptions,
-                    call -> run(
-                            call, mirror -> new Detach(mirror.migration()).run(mirror.topics(), mirror.isConfirmed()))),
+                    call -> run(call, mirror -> new DetachCommand(mirror.migration())
+                            .run(mirror.topics(), mirror.isConfirmed()))),
             new Command(
                     "mirror back",
                     "",
                     "Returns moved topics to the source, if their offsets can stay the same.",
                     MirrorMoveCommands::waitingOptions,
-                    call -> run(call, mirror -> new Back(mirror.migration())
+                    call -> run(call, mirror -> new BackCommand(mirror.migration())
                             .run(mirror.topics(), timeoutMs(call), mirror.isConfirmed()))));
 
     private MirrorMoveCommands() {}
@@ -106,18 +106,18 @@ final class MirrorMoveCommands {
         }
     }
 
-    private static Writers writers(Call call) {
+    private static WriterExclusion writers(Call call) {
         if (Stream.of(FENCE, WRITERS_STOPPED, FORCE).filter(call::has).count() != 1) {
             throw new IllegalArgumentException("Say what keeps producers from the source, with exactly one of"
                     + " --fence acl, --writers-stopped and --force.");
         }
         if (!call.has(FENCE)) {
-            return call.has(FORCE) ? Writers.LOST : Writers.STOPPED;
+            return call.has(FORCE) ? WriterExclusion.LOST : WriterExclusion.STOPPED;
         }
         if (!call.values(FENCE).equals(List.of("acl"))) {
             throw new IllegalArgumentException("The only value of --fence is \"acl\".");
         }
-        return Writers.FENCED;
+        return WriterExclusion.FENCED;
     }
 
     private static long timeoutMs(Call call) {

@@ -4,14 +4,14 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.text.Escapes;
 import io.barnabas.broker.text.Json;
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.text.TerminalEscapes;
+import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.terminal.Progress;
 import io.barnabas.broker.tool.terminal.Streams;
 
 /** Prints for the commands of a migration. With JSON, the standard output has nothing but one object for each result. */
-final class MirrorOutput implements Output, AutoCloseable {
+final class MirrorOutput implements CommandOutput, AutoCloseable {
     private final Streams streams;
     private final boolean wantsJson;
     private final Progress progress;
@@ -34,7 +34,7 @@ final class MirrorOutput implements Output, AutoCloseable {
 
     @Override
     public void progress(String line) {
-        progress.show(Escapes.name(line));
+        progress.show(TerminalEscapes.name(line));
     }
 
     @Override
@@ -51,7 +51,7 @@ final class MirrorOutput implements Output, AutoCloseable {
     private void print(PrintStream to, String line) {
         progress.end();
         // The name of a group must not look like a line of its own.
-        to.println(Escapes.name(line));
+        to.println(TerminalEscapes.name(line));
         to.flush();
     }
 

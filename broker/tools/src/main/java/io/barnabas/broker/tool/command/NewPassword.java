@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.security.Secrets;
+import io.barnabas.broker.tool.security.SecretFiles;
 import io.barnabas.broker.tool.terminal.TextFile;
 import joptsimple.OptionParser;
 
@@ -45,7 +45,9 @@ final class NewPassword {
         if (call.has(FILE)) {
             return checked(TextFile.read(call.value(FILE).orElseThrow()));
         }
-        return call.has(GENERATE) || generatesByDefault ? new NewPassword(Secrets.generate(), true) : checked(asked());
+        return call.has(GENERATE) || generatesByDefault
+                ? new NewPassword(SecretFiles.generate(), true)
+                : checked(asked());
     }
 
     @SuppressWarnings("SystemConsoleNull") // With this property, Java 22 to 24 also return null for a pipe.

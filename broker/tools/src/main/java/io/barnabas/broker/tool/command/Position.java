@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.tool.terminal.Times;
+import io.barnabas.broker.tool.terminal.TimeParser;
 import io.barnabas.protocol.TopicPartition;
 
 /** A position in partitions, in a form that is easy to type. Kafka's own words for the two ends are accepted, too. */
@@ -20,7 +20,7 @@ final class Position {
     private Position() {}
 
     static boolean isOffset(String text) {
-        return text.strip().matches("(" + OFFSET + ")?\\d{1,18}") && !Times.isMillis(text.strip());
+        return text.strip().matches("(" + OFFSET + ")?\\d{1,18}") && !TimeParser.isMillis(text.strip());
     }
 
     /** Returns the number in a text for which {@link #isOffset} holds. */
@@ -37,7 +37,7 @@ final class Position {
         return switch (text.strip()) {
             case "beginning", "earliest" -> Topics.EARLIEST;
             case "end", "latest" -> Topics.LATEST;
-            default -> new Times(Clock.system(ZoneId.systemDefault())).parse(text);
+            default -> new TimeParser(Clock.system(ZoneId.systemDefault())).parse(text);
         };
     }
 
@@ -48,7 +48,7 @@ final class Position {
      */
     static void check(String text, Map<TopicPartition, Long> ends, Consumer<String> warnings) {
         String word = text.strip();
-        if (Times.isMillis(word) && ends.values().stream().anyMatch(end -> end >= Long.parseLong(word))) {
+        if (TimeParser.isMillis(word) && ends.values().stream().anyMatch(end -> end >= Long.parseLong(word))) {
             throw new IllegalArgumentException(
                     word + " can be an offset or milliseconds since 1970. Write " + OFFSET + word + " or a date.");
         }

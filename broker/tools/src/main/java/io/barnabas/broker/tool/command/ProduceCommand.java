@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.Partitioner;
+import io.barnabas.broker.client.RecordPartitioner;
 import io.barnabas.broker.client.TopicWriter;
 import io.barnabas.broker.client.WriterSettings;
-import io.barnabas.broker.tool.terminal.Heap;
 import io.barnabas.broker.tool.terminal.LineFeed;
+import io.barnabas.broker.tool.terminal.OutOfMemoryAdvice;
 import io.barnabas.broker.tool.terminal.Progress;
 import io.barnabas.broker.tool.terminal.RecordLines;
 import io.barnabas.broker.tool.terminal.Utf8Input;
@@ -104,7 +104,7 @@ final class ProduceCommand {
                 true,
                 compression,
                 compression.defaultLevel(),
-                call.number(PARTITION).map(Partitioner::only).orElse(Partitioner.byKey(BATCH_BYTES)),
+                call.number(PARTITION).map(RecordPartitioner::only).orElse(RecordPartitioner.byKey(BATCH_BYTES)),
                 // Only the topic limits the size of a record.
                 new WriterSettings.Sizes(BATCH_BYTES, Integer.MAX_VALUE, Integer.MAX_VALUE),
                 new WriterSettings.Retries(Integer.MAX_VALUE, BACKOFF_MS, REQUEST_MS, DELIVERY_MS, DELIVERY_MS));
@@ -145,7 +145,7 @@ final class ProduceCommand {
             problem = e.getMessage();
             call.explain(e.error());
         } catch (OutOfMemoryError e) {
-            problem = Heap.exhausted(e).getMessage();
+            problem = OutOfMemoryAdvice.exhausted(e).getMessage();
         }
         progress.end();
         String written = "Wrote " + records(writer.acknowledged()) + " to " + topic + ".";

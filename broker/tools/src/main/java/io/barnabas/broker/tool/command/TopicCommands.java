@@ -17,7 +17,7 @@ import io.barnabas.broker.text.Json;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
 import io.barnabas.broker.tool.balance.MoveOptions;
-import io.barnabas.broker.tool.balance.Replicate;
+import io.barnabas.broker.tool.balance.ReplicateCommand;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -254,7 +254,7 @@ final class TopicCommands {
             throw new IllegalArgumentException("--replicas needs 1 or more, not " + replicas + ".");
         }
         var rate = call.value(RATE).map(MoveOptions::rate).orElse(OptionalLong.empty());
-        call.endWith(new Replicate(call.client(), call.words(), replicas)
+        call.endWith(new ReplicateCommand(call.client(), call.words(), replicas)
                 .run(call.streams(), new MoveOptions(call.has(YES), call.wantsJson(), rate)));
     }
 

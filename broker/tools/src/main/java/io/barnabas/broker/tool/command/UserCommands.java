@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.client.access.AclWords;
-import io.barnabas.broker.client.access.Permission;
 import io.barnabas.broker.client.access.UserAdmin;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.tool.security.LoginFiles;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclPermission;
 import joptsimple.OptionParser;
 
 /** {@code barnabas user}: the users that log in with SCRAM. */
@@ -30,7 +30,7 @@ final class UserCommands {
      * A request can set only one mechanism of a user. Until {@code user add} has set both, the first has this many
      * iterations, by which a repeat tells an unfinished user from one that has only this mechanism on purpose.
      */
-    private static final int UNFINISHED_ITERATIONS = Scram.MIN_ITERATIONS + 1;
+    private static final int UNFINISHED_ITERATIONS = ScramAlgorithm.MIN_ITERATIONS + 1;
     /** After these errors nothing has changed. A login may fail when a request that took effect is repeated. */
     private static final Set<ErrorCode> REFUSALS = Set.of(
             ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -64,7 +64,7 @@ final class UserCommands {
                     parser -> parser.accepts(WITH_ACLS, "also removes its ACLs"),
                     UserCommands::remove));
 
-    private record Credential(Scram mechanism, int iterations) {}
+    private record Credential(ScramAlgorithm mechanism, int iterations) {}
 
     private UserCommands() {}
 
@@ -81,15 +81,17 @@ final class UserCommands {
     private static void add(Call call) throws IOException {
         var user = name(call);
         // Kafka's SCRAM takes only ASCII names, and "*" is everybody in an ACL.
-        if (!user.matches("[!-~]([ -~]*[!-~])?") || user.length() > MAX_NAME_CHARS || user.equals(Acl.WILDCARD)) {
+        if (!user.matches("[!-~]([ -~]*[!-~])?")
+                || user.length() > MAX_NAME_CHARS
+                || user.equals(AclBinding.WILDCARD)) {
             throw new IllegalArgumentException("USER needs 1 to " + MAX_NAME_CHARS
                     + " printable ASCII characters, without a blank at either end, and cannot be *.");
         }
         var mechanisms = call.value(MECHANISM)
-                .map(name -> List.of(Scram.named(name.toUpperCase(Locale.ROOT))
+                .map(name -> List.of(ScramAlgorithm.named(name.toUpperCase(Locale.ROOT))
                         .orElseThrow(() -> new IllegalArgumentException(
                                 "--" + MECHANISM + " must be SCRAM-SHA-256 or SCRAM-SHA-512, not " + name + "."))))
-                .orElse(List.of(Scram.values()));
+                .orElse(List.of(ScramAlgorithm.values()));
         var existing = new UserAdmin(call.client()).mechanisms(user);
         var strongest = mechanisms.get(mechanisms.size() - 1);
         if (!existing.isEmpty() && !existing.equals(Map.of(strongest, UNFINISHED_ITERATIONS))) {
@@ -101,7 +103,7 @@ final class UserCommands {
         if (mechanisms.size() > 1) {
             steps.add(new Credential(strongest, UNFINISHED_ITERATIONS));
         }
-        mechanisms.forEach(mechanism -> steps.add(new Credential(mechanism, Scram.MIN_ITERATIONS)));
+        mechanisms.forEach(mechanism -> steps.add(new Credential(mechanism, ScramAlgorithm.MIN_ITERATIONS)));
         setPassword(call, user, steps, "Created the user " + user + ".");
     }
 
@@ -120,7 +122,7 @@ final class UserCommands {
     }
 
     /** The mechanisms of a user, with their iterations. */
-    private static Map<Scram, Integer> existing(Call call, String user) {
+    private static Map<ScramAlgorithm, Integer> existing(Call call, String user) {
         var admin = new UserAdmin(call.client());
         var mechanisms = admin.mechanisms(user);
         if (mechanisms.isEmpty()) {
@@ -190,7 +192,7 @@ final class UserCommands {
         // After the password, with which the user could get new tokens.
         tokens.remove();
         try {
-            removeOrCountAcls(call, Acl.allOf(AclWords.USER_TYPE + user));
+            removeOrCountAcls(call, AclBinding.allOf(AclWords.USER_TYPE + user));
         } catch (ApiException e) {
             if (e.error() != ErrorCode.SECURITY_DISABLED) {
                 throw e;
@@ -198,11 +200,11 @@ final class UserCommands {
         }
     }
 
-    private static void removeOrCountAcls(Call call, Acl filter) {
+    private static void removeOrCountAcls(Call call, AclBinding filter) {
         var admin = new AclAdmin(call.client());
         if (call.has(WITH_ACLS)) {
             admin.delete(List.of(filter)).forEach(acl -> call.out().println("Removed: " + AclWords.line(acl)));
-        } else if (admin.list(filter).stream().anyMatch(acl -> acl.permission() == Permission.ALLOW)) {
+        } else if (admin.list(filter).stream().anyMatch(acl -> acl.permission() == AclPermission.ALLOW)) {
             call.out().flush();
             call.streams()
                     .err()

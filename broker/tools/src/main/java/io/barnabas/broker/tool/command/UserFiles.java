@@ -8,10 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.broker.tool.security.LoginFiles;
-import io.barnabas.broker.tool.security.Secrets;
+import io.barnabas.broker.tool.security.SecretFiles;
 import io.barnabas.broker.tool.terminal.TextFile;
 import joptsimple.OptionParser;
 
@@ -23,7 +23,7 @@ final class UserFiles implements AutoCloseable {
     private static final String JAVA = "write-java";
     private static final String LIBRDKAFKA = "write-librdkafka";
 
-    private final Map<String, Secrets.Draft> drafts = new LinkedHashMap<>();
+    private final Map<String, SecretFiles.Draft> drafts = new LinkedHashMap<>();
 
     static void declare(OptionParser parser) {
         parser.accepts(
@@ -40,7 +40,7 @@ final class UserFiles implements AutoCloseable {
         return call.has(JAVA) || call.has(LIBRDKAFKA);
     }
 
-    void draft(Call call, String user, String password, List<Scram> mechanisms) throws IOException {
+    void draft(Call call, String user, String password, List<ScramAlgorithm> mechanisms) throws IOException {
         if (!areWanted(call)) {
             return;
         }
@@ -83,7 +83,7 @@ final class UserFiles implements AutoCloseable {
             throw new IOException(name + " is not a regular file.");
         }
         try {
-            drafts.put(name, Secrets.draft(file, text));
+            drafts.put(name, SecretFiles.draft(file, text));
         } catch (IOException e) {
             throw new IOException(name + " cannot be written. Check that its folder exists and is writable.", e);
         }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import io.barnabas.broker.client.access.QuotaAdmin;
 import io.barnabas.broker.client.access.QuotaAdmin.Quotas;
 import io.barnabas.broker.client.access.UserAdmin;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.text.Table;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -42,7 +42,7 @@ final class UserList {
         rows.forEach((row, values) -> {
             var mechanisms = users.getOrDefault(row.user(), Map.of()).keySet().stream()
                     .sorted()
-                    .map(Scram::mechanism)
+                    .map(ScramAlgorithm::mechanism)
                     .toList();
             table.row(
                     row.user(),

@@ -7,7 +7,7 @@ import java.util.Map;
 
 import io.barnabas.broker.tool.process.BrokerProcess;
 import io.barnabas.broker.tool.process.NodeSettings;
-import io.barnabas.broker.tool.process.Places;
+import io.barnabas.broker.tool.process.RealPaths;
 import io.barnabas.storage.checkpoint.MetaProperties;
 
 /** Finds the running broker that a configuration file names. In doubt it finds none. */
@@ -18,7 +18,7 @@ final class BrokerOfFile {
      * Returns the brokers that use the directories of the file, or else the one that was started with it.
      *
      * @param here the real path of the current directory
-     * @throws Refusal if there is none, or if the file fits different brokers
+     * @throws CommandRefusedException if there is none, or if the file fits different brokers
      */
     static List<BrokerProcess> find(Path file, Path here, List<BrokerProcess> running) {
         var started =
@@ -27,7 +27,7 @@ final class BrokerOfFile {
             if (started.size() == 1) {
                 return started;
             }
-            throw Refusal.unreadable(file);
+            throw CommandRefusedException.unreadable(file);
         }
         var settings = NodeSettings.read(file, Map.of());
         // The relative paths in the file of another project say nothing about the brokers of this one.
@@ -45,7 +45,7 @@ final class BrokerOfFile {
             if (started.isEmpty()) {
                 return byData;
             }
-            throw new Refusal(file + " names the data of process "
+            throw new CommandRefusedException(file + " names the data of process "
                     + byData.get(0).pid() + ", but process " + started.get(0).pid()
                     + " was started with it. Choose one with --data." + StopCommand.listed(running));
         }
@@ -61,7 +61,7 @@ final class BrokerOfFile {
     /** Whether the file lies in the working directory of a broker, and names its data from there. */
     private static boolean isOfItsProject(Path file, NodeSettings settings, BrokerProcess broker) {
         return broker.workingDirectory()
-                .map(its -> Places.real(file).startsWith(its)
+                .map(its -> RealPaths.real(file).startsWith(its)
                         && settings.directoriesFrom(its).stream().anyMatch(broker::uses))
                 .orElse(settings.directories().stream().noneMatch(Path::isAbsolute));
     }

@@ -19,9 +19,9 @@ public final class ServerStopCommand {
     private ServerStopCommand() {}
 
     /** Returns the exit code. Like Kafka's script, it ignores words that it does not know. */
-    public static int run(List<String> words, Invocation call) throws IOException, InterruptedException {
+    public static int run(List<String> words, LauncherInvocation call) throws IOException, InterruptedException {
         if (words.contains("--help") || words.contains("-h")) {
-            call.out().print(Usage.of(COMMAND));
+            call.out().print(HelpTexts.of(COMMAND));
             return 0;
         }
         Predicate<BrokerProcess> filter = value(words, NODE_ID)
@@ -33,9 +33,9 @@ public final class ServerStopCommand {
         boolean found = false;
         for (var broker : BrokerProcess.all().stream().filter(filter).toList()) {
             try {
-                Signals.send(call.variable("SIGNAL").orElse("TERM"), broker);
+                BrokerSignals.send(call.variable("SIGNAL").orElse("TERM"), broker);
                 found = true;
-            } catch (Refusal ofAnotherUser) {
+            } catch (CommandRefusedException ofAnotherUser) {
                 call.err().println("barnabas: " + ofAnotherUser.getMessage());
             }
         }
@@ -63,10 +63,10 @@ public final class ServerStopCommand {
     static void check(String command, String option, String value) {
         var ending = value.isEmpty() ? "." : ", not " + value + ".";
         if (option.equals(NODE_ID) && !value.matches("[0-9]+")) {
-            throw Usage.wrongCall(command, "--node-id needs the node.id of a broker, a whole number" + ending);
+            throw HelpTexts.wrongCall(command, "--node-id needs the node.id of a broker, a whole number" + ending);
         }
         if (option.equals(ROLE) && !ROLES.contains(value)) {
-            throw Usage.wrongCall(command, "--process-role needs broker or controller" + ending);
+            throw HelpTexts.wrongCall(command, "--process-role needs broker or controller" + ending);
         }
     }
 }

@@ -19,15 +19,15 @@ public final class StartCommand {
     private StartCommand() {}
 
     /** Checks as much as possible first, because nobody sees the messages of a broker in the background. */
-    public static int run(String command, List<String> words, Invocation call)
+    public static int run(String command, List<String> words, LauncherInvocation call)
             throws IOException, InterruptedException {
-        var options = new Options(
+        var options = new LauncherOptions(
                 command,
                 words,
                 List.of("--port", "--data", "--override", "-name"),
                 List.of("-daemon", "--daemon", "-loggc", "--version"));
         if (options.wantsHelp()) {
-            call.out().print(Usage.of(command));
+            call.out().print(HelpTexts.of(command));
             return 0;
         }
         var overrides = new ArrayList<String>();
@@ -62,22 +62,22 @@ public final class StartCommand {
             arguments.addAll(List.of("--override", override));
         }
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
-            throw Refusal.unreadable(file);
+            throw CommandRefusedException.unreadable(file);
         }
         if (!options.has("-daemon")) {
             throw options.wrong("These arguments cannot be used together.");
         }
-        var name = options.value("-name").orElse(Daemon.USUAL_NAME);
+        var name = options.value("-name").orElse(BackgroundBroker.USUAL_NAME);
         if (options.has("-loggc")) {
             arguments.addAll(List.of("-loggc", "-name", name));
         }
-        var daemon = Daemon.start(
+        var daemon = BackgroundBroker.start(
                 call,
                 NodeSettings.read(file, NodeSettings.overrides(overrides)),
                 arguments,
                 logs.orElse(usualLogs),
                 name);
-        if (given.isEmpty() && logs.isEmpty() && name.equals(Daemon.USUAL_NAME)) {
+        if (given.isEmpty() && logs.isEmpty() && name.equals(BackgroundBroker.USUAL_NAME)) {
             daemon.linkOutputIn(call.home().resolve("logs"));
         }
         call.out().println(daemon.await(call.err()::println, false));

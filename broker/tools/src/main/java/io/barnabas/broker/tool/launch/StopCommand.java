@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.tool.process.BrokerProcess;
-import io.barnabas.broker.tool.process.Places;
+import io.barnabas.broker.tool.process.RealPaths;
 
 /** {@code barnabas stop}: stops the brokers that the user names, and waits until they have ended. */
 public final class StopCommand {
     private StopCommand() {}
 
     /** Returns the exit code. */
-    public static int run(List<String> words, Invocation call) throws IOException, InterruptedException {
-        var options = new Options(
+    public static int run(List<String> words, LauncherInvocation call) throws IOException, InterruptedException {
+        var options = new LauncherOptions(
                 "stop", words, List.of("--data", ServerStopCommand.NODE_ID, ServerStopCommand.ROLE), List.of());
         if (options.wantsHelp()) {
-            call.out().print(Usage.of("stop"));
+            call.out().print(HelpTexts.of("stop"));
             return 0;
         }
         var brokers = select(
@@ -32,17 +32,17 @@ public final class StopCommand {
                 .toList();
         var signal = call.variable("SIGNAL");
         for (var broker : brokers) {
-            Signals.send(signal.orElse("TERM"), broker);
+            BrokerSignals.send(signal.orElse("TERM"), broker);
         }
         // Another signal may not end the process.
         if (signal.isEmpty()) {
-            Signals.awaitEnd(brokers, call.out()::println);
+            BrokerSignals.awaitEnd(brokers, call.out()::println);
             stopped.forEach(call.out()::println);
         }
         return 0;
     }
 
-    private static List<BrokerProcess> select(Options options, boolean isDefault, Invocation call) {
+    private static List<BrokerProcess> select(LauncherOptions options, boolean isDefault, LauncherInvocation call) {
         var file = options.word("configuration file");
         var data = options.value("--data");
         if (options.has(ServerStopCommand.NODE_ID) || options.has(ServerStopCommand.ROLE)) {
@@ -57,14 +57,14 @@ public final class StopCommand {
                 throw options.wrong("--data cannot be used with a configuration file, because " + file.get()
                         + " has its own log.dirs.");
             }
-            return BrokerOfFile.find(call.here().resolve(file.get()), Places.real(call.here()), running);
+            return BrokerOfFile.find(call.here().resolve(file.get()), RealPaths.real(call.here()), running);
         }
         var directory = call.dataDirectory(data, "data");
         var found = running.stream().filter(broker -> broker.uses(directory)).toList();
         if (found.isEmpty() && isDefault) {
             // The first release stopped all brokers of the user. This keeps its scripts working, and leaves other
             // projects alone.
-            var here = Optional.of(Places.real(call.here()));
+            var here = Optional.of(RealPaths.real(call.here()));
             found = running.stream()
                     .filter(broker ->
                             broker.isOwn() && broker.workingDirectory().equals(here))
@@ -76,7 +76,7 @@ public final class StopCommand {
         return found;
     }
 
-    private static List<BrokerProcess> matching(Options options) {
+    private static List<BrokerProcess> matching(LauncherOptions options) {
         for (var filter : List.of(ServerStopCommand.NODE_ID, ServerStopCommand.ROLE)) {
             options.values(filter).forEach(value -> ServerStopCommand.check("stop", filter, value));
         }
@@ -91,9 +91,9 @@ public final class StopCommand {
                 .toList();
     }
 
-    static Refusal noneWith(List<Path> directories, List<BrokerProcess> running) {
-        return new Refusal(
-                "No broker is running with its data in " + Places.inWords(directories) + "." + listed(running));
+    static CommandRefusedException noneWith(List<Path> directories, List<BrokerProcess> running) {
+        return new CommandRefusedException(
+                "No broker is running with its data in " + RealPaths.inWords(directories) + "." + listed(running));
     }
 
     static String listed(List<BrokerProcess> running) {

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.access.Acl;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 /**
@@ -25,17 +25,17 @@ public final class FenceNotes {
     private FenceNotes() {}
 
     /** Keeps producers from a topic. Markers and super users still pass. */
-    public static Acl deny(String topic) {
-        return new Acl(literal(topic), EVERYBODY, Acl.WILDCARD, Operation.WRITE, Permission.DENY);
+    public static AclBinding deny(String topic) {
+        return new AclBinding(literal(topic), EVERYBODY, AclBinding.WILDCARD, AclOperation.WRITE, AclPermission.DENY);
     }
 
     /** Keeps a topic open to readers if it was so only because it had no ACL. */
-    public static Acl allow(String topic) {
-        return new Acl(literal(topic), EVERYBODY, Acl.WILDCARD, Operation.ALL, Permission.ALLOW);
+    public static AclBinding allow(String topic) {
+        return new AclBinding(literal(topic), EVERYBODY, AclBinding.WILDCARD, AclOperation.ALL, AclPermission.ALLOW);
     }
 
     private static ResourcePattern literal(String topic) {
-        return new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL);
+        return new ResourcePattern(AclResourceType.TOPIC, topic, PatternType.LITERAL);
     }
 
     public static String key(String topic) {
@@ -49,8 +49,8 @@ public final class FenceNotes {
     }
 
     /** Our ACLs on all topics. */
-    public static Set<Acl> acls(Map<String, String> notes) {
-        var acls = new TreeSet<>(Acl.ORDER);
+    public static Set<AclBinding> acls(Map<String, String> notes) {
+        var acls = new TreeSet<>(AclBinding.ORDER);
         notes.keySet().stream()
                 .filter(key -> key.startsWith(PREFIX))
                 .forEach(key -> acls.addAll(acls(notes, key.substring(PREFIX.length()))));
@@ -58,9 +58,9 @@ public final class FenceNotes {
     }
 
     /** Our ACLs on one topic. */
-    public static List<Acl> acls(Map<String, String> notes, String topic) {
+    public static List<AclBinding> acls(Map<String, String> notes, String topic) {
         var note = MirrorNoteKind.parse(key(topic), notes.get(key(topic)));
-        var acls = new ArrayList<Acl>();
+        var acls = new ArrayList<AclBinding>();
         if (note.madeAllowAcl()) {
             acls.add(allow(topic));
         }

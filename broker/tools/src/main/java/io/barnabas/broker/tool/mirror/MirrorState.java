@@ -83,7 +83,7 @@ public final class MirrorState {
         return Optional.ofNullable(led.get(new TopicPartition(topic, partition)));
     }
 
-    /** Sorted by key; empty unless the state is from {@link Migration#stateWithNotes}. */
+    /** Sorted by key; empty unless the state is from {@link MirrorClusters#stateWithNotes}. */
     public Map<String, String> notes() {
         return Collections.unmodifiableMap(notes);
     }

@@ -13,9 +13,9 @@ import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.GroupAdmin;
 import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.client.RetryWindow;
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 
 /**
@@ -39,7 +39,7 @@ public final class SourceGroups {
 
     /** Without DESCRIBE on the cluster, brokers list only the groups that the user may describe. */
     public static boolean mayHideGroups(Client client) {
-        return Rights.onCluster(client).lacks(Operation.DESCRIBE);
+        return ReportedOperations.onCluster(client).lacks(AclOperation.DESCRIBE);
     }
 
     public static boolean hasMembers(ListedGroup group) {

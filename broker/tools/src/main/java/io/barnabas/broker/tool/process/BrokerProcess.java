@@ -72,7 +72,7 @@ public final class BrokerProcess {
     /** False in a container, where the same path names another file. */
     private boolean sharesOurFiles() {
         var root = proc.resolve("root");
-        return !Files.exists(root) || Places.areSameFile(root, Path.of("/"));
+        return !Files.exists(root) || RealPaths.areSameFile(root, Path.of("/"));
     }
 
     private Optional<Path> absolute(Path path) {
@@ -91,13 +91,13 @@ public final class BrokerProcess {
     public boolean wasStartedWith(Path file) {
         return sharesOurFiles()
                 && NodeSettings.DIRECTORY_KEYS.stream().noneMatch(line.overrides()::containsKey)
-                && file().filter(own -> Places.areSame(own, file)).isPresent();
+                && file().filter(own -> RealPaths.areSame(own, file)).isPresent();
     }
 
     /** Whether its configuration file is in the same folder as this one. */
     public boolean hasFileBeside(Path file) {
         return file().map(Path::getParent)
-                .filter(folder -> Places.areSame(folder, file.getParent()))
+                .filter(folder -> RealPaths.areSame(folder, file.getParent()))
                 .isPresent();
     }
 
@@ -152,12 +152,12 @@ public final class BrokerProcess {
     /** Whether it has data in this absolute directory. */
     public boolean uses(Path directory) {
         return locks.stream().anyMatch(lock -> lock.isIn(directory))
-                || (sharesOurFiles() && directories().stream().anyMatch(own -> Places.areSame(own, directory)));
+                || (sharesOurFiles() && directories().stream().anyMatch(own -> RealPaths.areSame(own, directory)));
     }
 
     /** Where its data are, for a sentence. */
     public String data() {
         var directories = directories();
-        return directories.isEmpty() ? "an unknown place" : Places.inWords(directories);
+        return directories.isEmpty() ? "an unknown place" : RealPaths.inWords(directories);
     }
 }

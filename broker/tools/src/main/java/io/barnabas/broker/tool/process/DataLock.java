@@ -51,6 +51,6 @@ record DataLock(Path descriptor, Path file, boolean isDeleted) {
 
     /** Whether it lies in this directory. This compares files, because a container has other paths. */
     boolean isIn(Path directory) {
-        return Places.areSameFile(descriptor, directory.resolve(directory().relativize(file)));
+        return RealPaths.areSameFile(descriptor, directory.resolve(directory().relativize(file)));
     }
 }

@@ -8,24 +8,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Acl;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
-import io.barnabas.broker.client.access.Role;
+import io.barnabas.broker.client.access.AclRole;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 import joptsimple.OptionParser;
 
 /** The resources and ACLs that the options of {@code kafka-acls.sh} name. */
 final class AclOptions {
     private static final String PATTERN_TYPE = "resource-pattern-type";
-    private static final Map<String, ResourceType> RESOURCES = new TreeMap<>(Map.of(
-            "topic", ResourceType.TOPIC,
-            "group", ResourceType.GROUP,
-            "transactional-id", ResourceType.TRANSACTIONAL_ID,
-            "delegation-token", ResourceType.DELEGATION_TOKEN,
-            "user-principal", ResourceType.USER));
+    private static final Map<String, AclResourceType> RESOURCES = new TreeMap<>(Map.of(
+            "topic", AclResourceType.TOPIC,
+            "group", AclResourceType.GROUP,
+            "transactional-id", AclResourceType.TRANSACTIONAL_ID,
+            "delegation-token", AclResourceType.DELEGATION_TOKEN,
+            "user-principal", AclResourceType.USER));
 
     private final ScriptCall call;
     private final PatternType patternType;
@@ -101,7 +101,7 @@ final class AclOptions {
         // As in Kafka, only a transactional id keeps the blanks around it.
         RESOURCES.forEach((option, type) -> call.values(option)
                 .forEach(name -> resources.add(new ResourcePattern(
-                        type, type == ResourceType.TRANSACTIONAL_ID ? name : name.trim(), patternType))));
+                        type, type == AclResourceType.TRANSACTIONAL_ID ? name : name.trim(), patternType))));
         if (call.has("cluster") && patternType == PatternType.LITERAL) {
             resources.add(ResourcePattern.CLUSTER);
         } else if (call.has("cluster")) {
@@ -123,7 +123,7 @@ final class AclOptions {
         return principals;
     }
 
-    Map<ResourcePattern, Set<Acl>> toAdd() {
+    Map<ResourcePattern, Set<AclBinding>> toAdd() {
         refuseIf(
                 patternType != PatternType.LITERAL && patternType != PatternType.PREFIXED,
                 "--add needs the pattern type literal or prefixed.");
@@ -133,21 +133,21 @@ final class AclOptions {
     }
 
     /** The ACLs for each resource. They are empty if the options name no principal. */
-    Map<ResourcePattern, Set<Acl>> byResource() {
+    Map<ResourcePattern, Set<AclBinding>> byResource() {
         var resources = resources();
         refuseIf(resources.isEmpty(), "A resource is needed, such as --topic, --group or --cluster.");
         if (call.has("idempotent")) {
             resources.add(ResourcePattern.CLUSTER);
         }
-        Map<ResourcePattern, Set<Acl>> byResource = new TreeMap<>(ResourcePattern.ORDER);
+        Map<ResourcePattern, Set<AclBinding>> byResource = new TreeMap<>(ResourcePattern.ORDER);
         for (var resource : resources) {
             var operations = call.has("producer") || call.has("consumer")
                     ? operationsOfRoles(resource.type())
                     : namedOperations();
-            var acls = new TreeSet<>(Acl.ORDER);
+            var acls = new TreeSet<>(AclBinding.ORDER);
             for (var operation : operations) {
-                acls.addAll(acls(resource, operation, Permission.ALLOW, "allow"));
-                acls.addAll(acls(resource, operation, Permission.DENY, "deny"));
+                acls.addAll(acls(resource, operation, AclPermission.ALLOW, "allow"));
+                acls.addAll(acls(resource, operation, AclPermission.DENY, "deny"));
             }
             acls.forEach(AclOptions::checkOperation);
             if (!operations.isEmpty()) {
@@ -157,38 +157,39 @@ final class AclOptions {
         return byResource;
     }
 
-    private List<Operation> operationsOfRoles(ResourceType type) {
-        List<Operation> operations = new ArrayList<>();
-        if (call.has("producer") && (type != ResourceType.CLUSTER || call.has("idempotent"))) {
-            operations.addAll(Role.PRODUCER.operations(type));
+    private List<AclOperation> operationsOfRoles(AclResourceType type) {
+        List<AclOperation> operations = new ArrayList<>();
+        if (call.has("producer") && (type != AclResourceType.CLUSTER || call.has("idempotent"))) {
+            operations.addAll(AclRole.PRODUCER.operations(type));
         }
         if (call.has("consumer")) {
-            operations.addAll(Role.CONSUMER.operations(type));
+            operations.addAll(AclRole.CONSUMER.operations(type));
         }
         return operations;
     }
 
-    private List<Operation> namedOperations() {
+    private List<AclOperation> namedOperations() {
         return !call.has("operation")
-                ? List.of(Operation.ALL)
+                ? List.of(AclOperation.ALL)
                 : call.values("operation").stream()
-                        .map(name -> Operation.named(name)
+                        .map(name -> AclOperation.named(name)
                                 .orElseThrow(() -> new UsageException("There is no operation " + name + ".")))
                         .toList();
     }
 
-    private List<Acl> acls(ResourcePattern resource, Operation operation, Permission permission, String verb) {
-        var hosts = call.has(verb + "-host") ? call.values(verb + "-host") : List.of(Acl.WILDCARD);
+    private List<AclBinding> acls(
+            ResourcePattern resource, AclOperation operation, AclPermission permission, String verb) {
+        var hosts = call.has(verb + "-host") ? call.values(verb + "-host") : List.of(AclBinding.WILDCARD);
         return principals(verb + "-principal").stream()
-                .flatMap(principal ->
-                        hosts.stream().map(host -> new Acl(resource, principal, host.trim(), operation, permission)))
+                .flatMap(principal -> hosts.stream()
+                        .map(host -> new AclBinding(resource, principal, host.trim(), operation, permission)))
                 .toList();
     }
 
-    private static void checkOperation(Acl acl) {
+    private static void checkOperation(AclBinding acl) {
         var type = acl.resource().type();
         refuseIf(
-                acl.operation() != Operation.ALL && !type.operations().contains(acl.operation()),
+                acl.operation() != AclOperation.ALL && !type.operations().contains(acl.operation()),
                 "A resource of the type " + type + " has only the operations " + type.operations() + " and ALL.");
     }
 }

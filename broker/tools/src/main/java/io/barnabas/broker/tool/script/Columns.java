@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 
 /** Columns as Kafka's scripts print them: each is as wide as its longest text, but has a minimum width. */
 final class Columns {
@@ -25,7 +25,7 @@ final class Columns {
     void row(Object... cells) {
         rows.add(cells);
         for (int i = 0; i < cells.length; i++) {
-            cells[i] = cells[i] == null || cells[i].equals("") ? "-" : Escapes.name(cells[i].toString());
+            cells[i] = cells[i] == null || cells[i].equals("") ? "-" : TerminalEscapes.name(cells[i].toString());
             widths[i] = widths[i] <= 0
                     ? widths[i]
                     : Math.max(widths[i], cells[i].toString().length());

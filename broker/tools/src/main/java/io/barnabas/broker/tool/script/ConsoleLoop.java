@@ -1,7 +1,7 @@
 package io.barnabas.broker.tool.script;
 
-import io.barnabas.broker.client.Deadline;
 import io.barnabas.broker.client.RecordSource;
+import io.barnabas.broker.client.WaitDeadline;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.Record;
@@ -17,8 +17,8 @@ final class ConsoleLoop {
     private final Formatter formatter;
     private final long max;
     private final long timeoutMs;
-    private Deadline timeout;
-    private Deadline joining;
+    private WaitDeadline timeout;
+    private WaitDeadline joining;
     private long count;
     private boolean hasFailed;
 
@@ -57,8 +57,8 @@ final class ConsoleLoop {
     }
 
     void read(RecordSource source, Interruption interruption) {
-        timeout = Deadline.in(timeoutMs);
-        joining = Deadline.in(JOIN_MS);
+        timeout = WaitDeadline.in(timeoutMs);
+        joining = WaitDeadline.in(JOIN_MS);
         while (count < max && !hasFailed && !isOver(source, interruption)) {
             long before = count;
             boolean hadBegun = source.hasBegun();
@@ -68,7 +68,7 @@ final class ConsoleLoop {
                 return;
             }
             if (count > before || source.hasBegun() != hadBegun) {
-                timeout = Deadline.in(timeoutMs);
+                timeout = WaitDeadline.in(timeoutMs);
             }
         }
     }

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-import io.barnabas.broker.client.Assignor;
-import io.barnabas.broker.client.GroupSettings;
-import io.barnabas.broker.client.GroupSettings.Protocol;
+import io.barnabas.broker.client.ClassicAssignor;
+import io.barnabas.broker.client.GroupMemberSettings;
+import io.barnabas.broker.client.GroupMemberSettings.Protocol;
 import io.barnabas.broker.client.ReaderSettings;
 import io.barnabas.broker.client.Topics;
 
@@ -42,7 +42,7 @@ final class ConsumerSettings {
     }
 
     /** Checks the settings for groups, also if no group is named, and returns those for this one. */
-    static GroupSettings group(ScriptCall call, ClientSettings settings, String group) {
+    static GroupMemberSettings group(ScriptCall call, ClientSettings settings, String group) {
         boolean isClassic = settings.get("group.protocol").orElse("classic").equalsIgnoreCase("classic");
         var foreign = isClassic
                 ? List.of("group.remote.assignor")
@@ -53,24 +53,24 @@ final class ConsumerSettings {
                         key + " cannot be set with group.protocol=" + (isClassic ? "classic." : "consumer."));
             }
         }
-        var usual = GroupSettings.of(group);
-        var classic = new GroupSettings.Classic(
+        var usual = GroupMemberSettings.of(group);
+        var classic = new GroupMemberSettings.Classic(
                 settings.count("session.timeout.ms", usual.classic().sessionMs()),
                 settings.count("heartbeat.interval.ms", usual.classic().heartbeatMs()),
                 settings.get(STRATEGY)
                         .filter(names -> !names.isEmpty())
                         .map(names -> assignors(call, names))
-                        .orElse(List.of(Assignor.RANGE, Assignor.COOPERATIVE_STICKY)));
+                        .orElse(List.of(ClassicAssignor.RANGE, ClassicAssignor.COOPERATIVE_STICKY)));
         if (classic.heartbeatMs() >= classic.sessionMs()) {
             throw ClientSettings.invalid("heartbeat.interval.ms must be less than session.timeout.ms.");
         }
-        return new GroupSettings(
+        return new GroupMemberSettings(
                 group,
                 isClassic ? Protocol.CLASSIC : Protocol.CONSUMER,
                 settings.get("group.instance.id").orElse(null),
                 settings.flag("enable.auto.commit", true)
                         ? settings.count("auto.commit.interval.ms", usual.commitIntervalMs())
-                        : GroupSettings.NO_COMMITS,
+                        : GroupMemberSettings.NO_COMMITS,
                 settings.count("max.poll.interval.ms", usual.rebalanceMs()),
                 settings.get("group.remote.assignor")
                         .filter(name -> !name.isEmpty())
@@ -78,13 +78,13 @@ final class ConsumerSettings {
                 classic);
     }
 
-    private static List<Assignor> assignors(ScriptCall call, String names) {
+    private static List<ClassicAssignor> assignors(ScriptCall call, String names) {
         return Arrays.stream(names.split(",", -1))
                 .map(name -> switch (name.trim()) {
-                    case ASSIGNORS + "RangeAssignor" -> Assignor.RANGE;
-                    case ASSIGNORS + "RoundRobinAssignor" -> Assignor.ROUND_ROBIN;
-                    case ASSIGNORS + "StickyAssignor" -> Assignor.STICKY;
-                    case ASSIGNORS + "CooperativeStickyAssignor" -> Assignor.COOPERATIVE_STICKY;
+                    case ASSIGNORS + "RangeAssignor" -> ClassicAssignor.RANGE;
+                    case ASSIGNORS + "RoundRobinAssignor" -> ClassicAssignor.ROUND_ROBIN;
+                    case ASSIGNORS + "StickyAssignor" -> ClassicAssignor.STICKY;
+                    case ASSIGNORS + "CooperativeStickyAssignor" -> ClassicAssignor.COOPERATIVE_STICKY;
                     default -> throw call.unsupported("the assignor \"" + name.trim() + "\"");
                 })
                 .distinct()

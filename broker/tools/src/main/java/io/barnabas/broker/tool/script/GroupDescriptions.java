@@ -17,7 +17,7 @@ import io.barnabas.broker.client.GroupDescription;
 import io.barnabas.broker.client.GroupOffsets;
 import io.barnabas.broker.client.PartitionLeaders;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -47,7 +47,8 @@ final class GroupDescriptions {
             requireConsumers(groups.get(name), "");
         }
         for (var group : groups.values()) {
-            group.warnings().forEach(warning -> call.streams().err().println("\nWarning: " + Escapes.name(warning)));
+            group.warnings()
+                    .forEach(warning -> call.streams().err().println("\nWarning: " + TerminalEscapes.name(warning)));
             if (group.state().equals("Empty")) {
                 call.streams().err().println("\nConsumer group '" + group.id() + "' has no active members.");
             } else if (!group.state().equals("Stable")) {
@@ -68,8 +69,8 @@ final class GroupDescriptions {
         if (!group.readsTopics()) {
             throw new ApiException(
                     ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-                    wrapper + "java.lang.IllegalArgumentException: GroupId " + Escapes.name(group.id())
-                            + " is not a consumer group (" + Escapes.name(group.protocolType()) + ").");
+                    wrapper + "java.lang.IllegalArgumentException: GroupId " + TerminalEscapes.name(group.id())
+                            + " is not a consumer group (" + TerminalEscapes.name(group.protocolType()) + ").");
         }
     }
 

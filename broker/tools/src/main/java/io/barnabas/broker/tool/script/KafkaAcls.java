@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.ResourcePattern;
 import joptsimple.OptionParser;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -57,8 +57,8 @@ final class KafkaAcls implements Script {
 
     private static void add(AclOptions options, AclAdmin admin, PrintStream out) {
         options.toAdd().forEach((resource, acls) -> {
-            var existing = Set.copyOf(admin.list(Acl.allOn(resource)));
-            List<Acl> missing = new ArrayList<>();
+            var existing = Set.copyOf(admin.list(AclBinding.allOn(resource)));
+            List<AclBinding> missing = new ArrayList<>();
             for (var acl : acls) {
                 if (existing.contains(acl)) {
                     out.println("Acl (pattern=" + text(resource) + ", entry=" + entry(acl) + ") already exists.");
@@ -82,7 +82,7 @@ final class KafkaAcls implements Script {
                     ? "delete all ACLs for " + filter
                     : "remove ACLs: \n " + entries(acls) + " from " + filter;
             if (call.has("force") || isConfirmed(action, call.out(), answers)) {
-                admin.delete(acls.isEmpty() ? List.of(Acl.allOn(named.getKey())) : acls);
+                admin.delete(acls.isEmpty() ? List.of(AclBinding.allOn(named.getKey())) : acls);
             }
         }
     }
@@ -100,38 +100,38 @@ final class KafkaAcls implements Script {
     private static void list(AclOptions options, AclAdmin admin, PrintStream out) {
         var principals = options.principals("principal");
         var resources = options.resources();
-        var acls = new TreeSet<>(Acl.ORDER);
+        var acls = new TreeSet<>(AclBinding.ORDER);
         for (var resource : resources.isEmpty() ? Set.of(ResourcePattern.ANY) : resources) {
-            acls.addAll(admin.list(Acl.allOn(resource)));
+            acls.addAll(admin.list(AclBinding.allOn(resource)));
         }
         if (principals.isEmpty()) {
             print(acls, out);
         }
         for (var principal : principals) {
-            out.println("ACLs for principal `" + Escapes.name(principal) + "`");
+            out.println("ACLs for principal `" + TerminalEscapes.name(principal) + "`");
             print(acls.stream().filter(acl -> acl.principal().equals(principal)).toList(), out);
         }
     }
 
-    private static void print(Collection<Acl> acls, PrintStream out) {
+    private static void print(Collection<AclBinding> acls, PrintStream out) {
         acls.stream()
                 .collect(Collectors.groupingBy(
-                        Acl::resource, () -> new TreeMap<>(ResourcePattern.ORDER), Collectors.toList()))
+                        AclBinding::resource, () -> new TreeMap<>(ResourcePattern.ORDER), Collectors.toList()))
                 .forEach((resource, ofResource) ->
                         out.println("Current ACLs for resource `" + text(resource) + "`:\n" + entries(ofResource)));
     }
 
     private static String text(ResourcePattern resource) {
-        return "ResourcePattern(resourceType=" + resource.type() + ", name=" + Escapes.name(resource.name())
+        return "ResourcePattern(resourceType=" + resource.type() + ", name=" + TerminalEscapes.name(resource.name())
                 + ", patternType=" + resource.patternType() + ")";
     }
 
-    private static String entries(Collection<Acl> acls) {
+    private static String entries(Collection<AclBinding> acls) {
         return acls.stream().map(acl -> "\t" + entry(acl) + "\n").collect(Collectors.joining());
     }
 
-    private static String entry(Acl acl) {
-        return Escapes.name("(principal=" + acl.principal() + ", host=" + acl.host() + ", operation=" + acl.operation()
-                + ", permissionType=" + acl.permission() + ")");
+    private static String entry(AclBinding acl) {
+        return TerminalEscapes.name("(principal=" + acl.principal() + ", host=" + acl.host() + ", operation="
+                + acl.operation() + ", permissionType=" + acl.permission() + ")");
     }
 }

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.text.Escapes;
-import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
+import io.barnabas.broker.text.TerminalEscapes;
+import io.barnabas.broker.tool.terminal.SubcommandParser.Subcommand;
 import io.barnabas.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import joptsimple.OptionParser;
 
@@ -111,9 +111,9 @@ final class KafkaCluster implements Script {
                     .printf(
                             format,
                             node.brokerId(),
-                            Escapes.name(node.host()),
+                            TerminalEscapes.name(node.host()),
                             node.port(),
-                            Escapes.name(String.valueOf(node.rack())),
+                            TerminalEscapes.name(String.valueOf(node.rack())),
                             node.isFenced() ? "fenced" : "unfenced",
                             call.hasControllers() ? "controller" : "broker");
         }

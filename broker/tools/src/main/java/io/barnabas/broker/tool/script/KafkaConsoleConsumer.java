@@ -15,8 +15,8 @@ import io.barnabas.broker.client.PartitionReader;
 import io.barnabas.broker.client.RecordSource;
 import io.barnabas.broker.client.Subscription;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.tool.terminal.Heap;
 import io.barnabas.broker.tool.terminal.Interruption;
+import io.barnabas.broker.tool.terminal.OutOfMemoryAdvice;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import joptsimple.OptionParser;
@@ -119,7 +119,7 @@ final class KafkaConsoleConsumer implements Script {
             client.giveUpWhen(() -> loop.isOver(source, interruption));
             read(call, loop, source, reader, interruption);
         } catch (OutOfMemoryError e) {
-            throw Heap.exhausted(e);
+            throw OutOfMemoryAdvice.exhausted(e);
         }
         return loop.hasFailed() ? 1 : 0;
     }

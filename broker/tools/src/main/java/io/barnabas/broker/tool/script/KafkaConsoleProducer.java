@@ -7,8 +7,8 @@ import java.util.Map;
 
 import io.barnabas.broker.client.TopicWriter;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.tool.terminal.Heap;
 import io.barnabas.broker.tool.terminal.LineFeed;
+import io.barnabas.broker.tool.terminal.OutOfMemoryAdvice;
 import io.barnabas.broker.tool.terminal.RecordLines;
 import joptsimple.OptionParser;
 
@@ -87,7 +87,7 @@ final class KafkaConsoleProducer implements Script {
         }
         call.out().flush();
         var settings = settings(call, file, pairs);
-        var writing = ProducerSettings.of(call, settings);
+        var writing = ConsoleProducerSettings.of(call, settings);
         var reading = ClientSettings.properties(call.value("reader-config"));
         reading.put("topic", call.value("topic").orElseThrow());
         reading.putAll(ClientSettings.pairs(call.values(readerPairs)));
@@ -104,7 +104,7 @@ final class KafkaConsoleProducer implements Script {
             err.println(e.getMessage());
             return 1;
         } catch (OutOfMemoryError e) {
-            throw Heap.exhausted(e);
+            throw OutOfMemoryAdvice.exhausted(e);
         }
     }
 

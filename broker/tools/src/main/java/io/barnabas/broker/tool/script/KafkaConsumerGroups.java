@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -180,7 +180,7 @@ final class KafkaConsumerGroups implements Script {
         var types = choice(call, "type", Map.of("classic", "classic", "consumer", "consumer"));
         var groups = call.client().groups().list(states, types);
         if (!call.has("state") && !call.has("type")) {
-            groups.forEach(group -> call.out().println(Escapes.name(group.groupId())));
+            groups.forEach(group -> call.out().println(TerminalEscapes.name(group.groupId())));
             return;
         }
         int width = groups.stream().mapToInt(group -> group.groupId().length()).reduce(15, Math::max);
@@ -195,7 +195,7 @@ final class KafkaConsumerGroups implements Script {
             call.out()
                     .printf(
                             format,
-                            Escapes.name(group.groupId()),
+                            TerminalEscapes.name(group.groupId()),
                             call.has("type") ? type : "",
                             call.has("state") ? group.groupState() : "");
         }

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.ClusterAdmin;
-import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
+import io.barnabas.broker.tool.terminal.SubcommandParser.Subcommand;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
 import io.barnabas.protocol.message.DescribeQuorumResponse.PartitionData;
@@ -55,8 +55,8 @@ final class KafkaMetadataQuorum implements Script {
     @Override
     public int run(ScriptCall call) throws IOException {
         switch (call.command()) {
-            case "add-controller" -> VoterChanges.add(call);
-            case "remove-controller" -> VoterChanges.remove(call);
+            case "add-controller" -> QuorumVoterCommands.add(call);
+            case "remove-controller" -> QuorumVoterCommands.remove(call);
             default -> describe(call);
         }
         return 0;

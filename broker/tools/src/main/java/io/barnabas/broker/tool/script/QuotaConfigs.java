@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.QuotaAdmin;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 
@@ -64,7 +64,7 @@ final class QuotaConfigs {
                     String kind = type.equals(QuotaAdmin.USER) ? "user-principal" : type;
                     return names.get(type) == null
                             ? "the default " + kind
-                            : kind + " '" + Escapes.name(names.get(type)) + "'";
+                            : kind + " '" + TerminalEscapes.name(names.get(type)) + "'";
                 })
                 .collect(Collectors.joining(", "));
     }

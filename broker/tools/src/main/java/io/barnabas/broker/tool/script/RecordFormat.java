@@ -33,9 +33,9 @@ final class RecordFormat implements ConsoleLoop.Formatter {
         end = text("line.separator", "\n");
         headersSeparator = text("headers.separator", ",");
         nothing = text("null.literal", "null");
-        keys = Deserializers.of(call, properties, "key.deserializer");
-        values = Deserializers.of(call, properties, "value.deserializer");
-        headerValues = Deserializers.of(call, properties, "headers.deserializer");
+        keys = TextDeserializers.of(call, properties, "key.deserializer");
+        values = TextDeserializers.of(call, properties, "value.deserializer");
+        headerValues = TextDeserializers.of(call, properties, "headers.deserializer");
     }
 
     private ByteBuffer text(String property, String otherwise) {

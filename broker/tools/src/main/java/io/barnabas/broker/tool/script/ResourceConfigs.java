@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -97,7 +97,7 @@ final class ResourceConfigs {
                         name.isEmpty()
                                 ? "Default configs for " + entity.type().plural() + " in the cluster are:"
                                 : (call.has("all") ? "All" : "Dynamic") + " configs for "
-                                        + entity.type().singular() + " " + Escapes.name(name) + " are:");
+                                        + entity.type().singular() + " " + TerminalEscapes.name(name) + " are:");
         configs(name).stream()
                 .filter(config -> call.has("all") || Source.of(config.configSource()) == ownSource(name))
                 .sorted(Comparator.comparing(DescribeConfigsResourceResult::name))

@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.UserAdmin;
-import io.barnabas.broker.client.security.Scram;
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.text.TerminalEscapes;
 
 /** {@code kafka-configs.sh} for the passwords of users. */
 final class ScramCredentials {
@@ -22,7 +22,7 @@ final class ScramCredentials {
     }
 
     static boolean isMechanism(String key) {
-        return Scram.named(key).isPresent();
+        return ScramAlgorithm.named(key).isPresent();
     }
 
     /** Prints the credentials of a user, or of all users. */
@@ -31,7 +31,8 @@ final class ScramCredentials {
                 .orElseGet(admin::all)
                 .forEach((name, mechanisms) -> {
                     if (!mechanisms.isEmpty()) {
-                        out.println("SCRAM credential configs for user-principal '" + Escapes.name(name) + "' are "
+                        out.println("SCRAM credential configs for user-principal '" + TerminalEscapes.name(name)
+                                + "' are "
                                 + mechanisms.entrySet().stream()
                                         .map(each -> each.getKey().mechanism() + "=iterations=" + each.getValue())
                                         .collect(Collectors.joining(", ")));
@@ -43,7 +44,7 @@ final class ScramCredentials {
     void alter(String user, Map<String, String> credentials) {
         var changes = new UserAdmin.Changes(user);
         credentials.forEach((name, credential) -> {
-            var mechanism = Scram.named(name).orElseThrow();
+            var mechanism = ScramAlgorithm.named(name).orElseThrow();
             if (credential == null) {
                 changes.delete(mechanism);
             } else {
@@ -53,16 +54,16 @@ final class ScramCredentials {
         admin.alter(changes);
     }
 
-    private static void set(UserAdmin.Changes changes, Scram mechanism, String credential) {
+    private static void set(UserAdmin.Changes changes, ScramAlgorithm mechanism, String credential) {
         var parts = CREDENTIAL.matcher(credential);
         if (!parts.matches()) {
             throw new UsageException(
                     "Write " + mechanism.mechanism() + "=[password=TEXT] or [iterations=N,password=TEXT].");
         }
-        int iterations = parts.group(1) == null ? Scram.MIN_ITERATIONS : Integer.parseInt(parts.group(1));
-        if (iterations < Scram.MIN_ITERATIONS || iterations > Scram.MAX_ITERATIONS) {
-            throw new UsageException(mechanism.mechanism() + " needs " + Scram.MIN_ITERATIONS + " to "
-                    + Scram.MAX_ITERATIONS + " iterations.");
+        int iterations = parts.group(1) == null ? ScramAlgorithm.MIN_ITERATIONS : Integer.parseInt(parts.group(1));
+        if (iterations < ScramAlgorithm.MIN_ITERATIONS || iterations > ScramAlgorithm.MAX_ITERATIONS) {
+            throw new UsageException(mechanism.mechanism() + " needs " + ScramAlgorithm.MIN_ITERATIONS + " to "
+                    + ScramAlgorithm.MAX_ITERATIONS + " iterations.");
         }
         changes.set(mechanism, parts.group(2), iterations);
     }

@@ -3,7 +3,7 @@ package io.barnabas.broker.tool.script;
 import java.io.IOException;
 import java.util.List;
 
-import io.barnabas.broker.tool.terminal.Subcommands.Subcommand;
+import io.barnabas.broker.tool.terminal.SubcommandParser.Subcommand;
 import joptsimple.OptionParser;
 
 /** A program that behaves like one of Apache Kafka's scripts. */

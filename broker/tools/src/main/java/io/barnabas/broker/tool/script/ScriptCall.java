@@ -16,7 +16,7 @@ import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.security.MissingRight;
 import io.barnabas.broker.tool.terminal.Streams;
-import io.barnabas.broker.tool.terminal.Subcommands;
+import io.barnabas.broker.tool.terminal.SubcommandParser;
 import io.barnabas.protocol.ErrorCode;
 import joptsimple.OptionParser;
 import joptsimple.OptionSet;
@@ -30,7 +30,7 @@ final class ScriptCall implements AutoCloseable {
     private final String script;
     private final OptionSet options;
     /** Null for a script without commands. */
-    private final Subcommands.Parsed command;
+    private final SubcommandParser.Parsed command;
 
     private final Streams streams;
     private final ClientPlatform platform;
@@ -43,12 +43,16 @@ final class ScriptCall implements AutoCloseable {
         this(script, options, null, streams, platform);
     }
 
-    ScriptCall(String script, Subcommands.Parsed command, Streams streams, ClientPlatform platform) {
+    ScriptCall(String script, SubcommandParser.Parsed command, Streams streams, ClientPlatform platform) {
         this(script, command.options(), command, streams, platform);
     }
 
     private ScriptCall(
-            String script, OptionSet options, Subcommands.Parsed command, Streams streams, ClientPlatform platform) {
+            String script,
+            OptionSet options,
+            SubcommandParser.Parsed command,
+            Streams streams,
+            ClientPlatform platform) {
         this.command = command;
         this.script = script;
         this.options = options;

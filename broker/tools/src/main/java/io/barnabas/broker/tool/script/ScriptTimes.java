@@ -4,7 +4,7 @@ import java.time.Clock;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-import io.barnabas.broker.tool.terminal.Times;
+import io.barnabas.broker.tool.terminal.TimeParser;
 
 /** Reads the times in the options of scripts, where Kafka's rule applies that a time without a zone is in UTC. */
 final class ScriptTimes {
@@ -17,7 +17,7 @@ final class ScriptTimes {
 
     /** Returns milliseconds since 1970, or throws an IllegalArgumentException with the cause. */
     static long parse(String text, Clock stopped) {
-        var times = new Times(stopped);
+        var times = new TimeParser(stopped);
         long inUtc = times.parse(text, ZoneOffset.UTC);
         // Kafka's scripts demand the T. Other forms come from places that show local time, such as our page.
         if (!text.matches(".*\\dT\\d.*") && times.parse(text) != inUtc) {

@@ -6,7 +6,7 @@ import java.util.List;
 import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.tool.terminal.Help;
 import io.barnabas.broker.tool.terminal.Streams;
-import io.barnabas.broker.tool.terminal.Subcommands;
+import io.barnabas.broker.tool.terminal.SubcommandParser;
 import io.barnabas.protocol.ApiException;
 import joptsimple.OptionException;
 import joptsimple.OptionParser;
@@ -102,14 +102,14 @@ public final class Scripts {
     private static int runWithCommand(
             String name, Script script, List<String> arguments, Streams streams, ClientPlatform platform)
             throws IOException {
-        var commands = new Subcommands(name, script::declare, script.commands());
-        if (Subcommands.asksForHelp(arguments)) {
+        var commands = new SubcommandParser(name, script::declare, script.commands());
+        if (SubcommandParser.asksForHelp(arguments)) {
             commands.printHelp(streams.out());
             return 0;
         }
         try (var call = new ScriptCall(name, commands.parse(arguments), streams, platform)) {
             return run(script, call);
-        } catch (UsageException | Subcommands.Mistake e) {
+        } catch (UsageException | SubcommandParser.Mistake e) {
             commands.printMistake(e.getMessage(), streams.err());
             return 1;
         }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.Reassignments;
+import io.barnabas.broker.client.ReassignmentAdmin;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -70,7 +70,7 @@ final class TopicDescriptions {
     }
 
     private void findMoves(Collection<String> names) {
-        for (var topic : new Reassignments(client).describe().topics()) {
+        for (var topic : new ReassignmentAdmin(client).describe().topics()) {
             if (names.contains(topic.name())) {
                 topic.partitions()
                         .forEach(move -> moves.put(new TopicPartition(topic.name(), move.partitionIndex()), move));

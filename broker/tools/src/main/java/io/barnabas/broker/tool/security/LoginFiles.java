@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.security.Jaas;
-import io.barnabas.broker.client.security.Scram;
+import io.barnabas.broker.client.security.JaasLookup;
+import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 
@@ -38,7 +38,7 @@ public final class LoginFiles {
     private final Map<String, String> connection;
     private final String user;
     private final String password;
-    private final Scram mechanism;
+    private final ScramAlgorithm mechanism;
 
     /**
      * Takes the mechanism of the connection if the user has it.
@@ -47,14 +47,14 @@ public final class LoginFiles {
      * @param mechanisms those of the user, the strongest last
      * @throws IOException if the settings are for a listener without SASL
      */
-    public LoginFiles(Map<String, String> connection, String user, String password, List<Scram> mechanisms)
+    public LoginFiles(Map<String, String> connection, String user, String password, List<ScramAlgorithm> mechanisms)
             throws IOException {
         this.connection = Map.copyOf(connection);
         this.user = user;
         this.password = password;
         var settings = ClientFile.of(connection);
         mechanism = settings.get(MECHANISM)
-                .flatMap(Scram::named)
+                .flatMap(ScramAlgorithm::named)
                 .filter(mechanisms::contains)
                 .orElse(mechanisms.get(mechanisms.size() - 1));
         if (!settings.protocol().startsWith("SASL_")) {
@@ -95,7 +95,7 @@ public final class LoginFiles {
     /** The user whose password stands in the settings. */
     public static Optional<String> userOf(ClientFile settings) {
         try {
-            return settings.get(JAAS).flatMap(inline -> Jaas.ofClient(SecuritySettings.of(settings.values()))
+            return settings.get(JAAS).flatMap(inline -> JaasLookup.ofClient(SecuritySettings.of(settings.values()))
                     .option("username"));
         } catch (SettingsException unreadable) {
             return Optional.empty();

@@ -6,7 +6,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.barnabas.broker.text.Escapes;
+import io.barnabas.broker.text.TerminalEscapes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -59,7 +59,7 @@ public final class EscapingStream extends PrintStream {
 
         @Override
         public void write(byte[] bytes, int offset, int length) {
-            target.print(Escapes.lines(new String(bytes, offset, length, UTF_8)));
+            target.print(TerminalEscapes.lines(new String(bytes, offset, length, UTF_8)));
         }
 
         @Override

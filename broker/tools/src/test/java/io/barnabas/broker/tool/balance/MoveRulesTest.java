@@ -22,25 +22,25 @@ class MoveRulesTest {
     void theTimeLeftComesFromWhatIsGainedOnTheWrites() {
         var estimator = new ProgressEstimator();
         var job = new DescribeMoveJobResponse().movesLeft(2).bytesLeft(2_000);
-        assertEquals("0% of 2.0 KiB, 0 of 2 moves", Report.text(estimator.at(0, job)));
+        assertEquals("0% of 2.0 KiB, 0 of 2 moves", MoveReport.text(estimator.at(0, job)));
         assertEquals(
                 "21% of 2.4 KiB, 0 of 2 moves, 19 s left",
-                Report.text(estimator.at(1_000, job.bytesDone(510).bytesLeft(1_900))));
+                MoveReport.text(estimator.at(1_000, job.bytesDone(510).bytesLeft(1_900))));
     }
 
     @Test
     void nothingIsSaidAboutNoBytes() {
-        assertEquals("50%, 1 of 2 moves", Report.text(new ProgressEstimator.Estimate(1, 2, 0, 0, null)));
-        assertEquals("No move was made.", Report.summary(0, 0, 0));
-        assertEquals("Made 2 moves. Elected 1 preferred leader.", Report.summary(2, 0, 1));
-        assertEquals("Made 1 move and copied 5 B.", Report.summary(1, 5, 0));
+        assertEquals("50%, 1 of 2 moves", MoveReport.text(new ProgressEstimator.Estimate(1, 2, 0, 0, null)));
+        assertEquals("No move was made.", MoveReport.summary(0, 0, 0));
+        assertEquals("Made 2 moves. Elected 1 preferred leader.", MoveReport.summary(2, 0, 1));
+        assertEquals("Made 1 move and copied 5 B.", MoveReport.summary(1, 5, 0));
     }
 
     @Test
     void aTerminalGetsABarThatNoticesReplace() {
         var out = new ByteArrayOutputStream();
         var print = new PrintStream(out, true, UTF_8);
-        var report = new Report(
+        var report = new MoveReport(
                 new Streams(InputStream.nullInputStream(), print, print, true),
                 false,
                 new SystemClientClock(() -> false));

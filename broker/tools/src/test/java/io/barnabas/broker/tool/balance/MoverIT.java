@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.Reassignments;
+import io.barnabas.broker.client.ReassignmentAdmin;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.command.Commands;
@@ -146,7 +146,7 @@ class MoverIT {
     void nothingIsLeftBehind() {
         try {
             eventually(earlier, this::configs);
-            eventually(Map.of(), new Reassignments(client)::list);
+            eventually(Map.of(), new ReassignmentAdmin(client)::list);
             assertEquals(Optional.empty(), MoveJobNotice.sentence(client));
         } finally {
             // So that one failure does not fail the other tests.
@@ -419,7 +419,7 @@ class MoverIT {
         run = replicate(FAST, 2).awaitOutput("somebody else began: foreign-1");
         assertEquals(
                 Set.of(new TopicPartition(topic, 1)),
-                new Reassignments(client).list().keySet());
+                new ReassignmentAdmin(client).list().keySet());
         assertReplicas(1);
 
         rate.set(null);

@@ -38,7 +38,7 @@ class ClusterStatusTest {
 
     private ClusterStatus status(Optional<Integer> node, boolean waits, boolean isJson) {
         return new ClusterStatus(
-                new Report(new PrintStream(out, true, UTF_8), isJson),
+                new NodeChangeReport(new PrintStream(out, true, UTF_8), isJson),
                 node,
                 waits,
                 Optional.empty(),

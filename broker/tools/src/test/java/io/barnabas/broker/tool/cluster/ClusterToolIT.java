@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.broker.testing.TestCluster;
 import io.barnabas.broker.tool.Launcher;
 import io.barnabas.broker.tool.command.Commands;
-import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.terminal.Streams;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class ClusterToolIT {
         var here = Path.of("").toAbsolutePath();
         int code = Launcher.run(
                 List.of("cluster", "status", "--bootstrap-server", servers),
-                new Invocation(
+                new LauncherInvocation(
                         here,
                         here,
                         Map.of(),

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Map;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -39,8 +39,8 @@ class JoiningListenersTest {
 
     @Test
     void brokersThatCannotReachEachOtherAreRefused() {
-        assertThrows(Refusal.class, () -> warnings("C", "A://:1,C://:2", ""));
-        assertThrows(Refusal.class, () -> warnings("B", "B://:1", ""));
-        assertThrows(Refusal.class, () -> warnings("A", "A://:1", "A:SSL"));
+        assertThrows(CommandRefusedException.class, () -> warnings("C", "A://:1,C://:2", ""));
+        assertThrows(CommandRefusedException.class, () -> warnings("B", "B://:1", ""));
+        assertThrows(CommandRefusedException.class, () -> warnings("A", "A://:1", "A:SSL"));
     }
 }

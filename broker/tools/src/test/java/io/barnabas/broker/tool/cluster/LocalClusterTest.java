@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.broker.config.BrokerConfig;
-import io.barnabas.broker.tool.launch.Refusal;
+import io.barnabas.broker.tool.launch.CommandRefusedException;
 import io.barnabas.storage.checkpoint.MetaProperties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,11 +42,11 @@ class LocalClusterTest {
 
         original.needOwnData(1);
         new LocalCluster(Files.createSymbolicLink(dir.resolve("link"), original.home())).needOwnData(1);
-        var refusal = assertThrows(Refusal.class, () -> copy.needOwnData(1));
+        var refusal = assertThrows(CommandRefusedException.class, () -> copy.needOwnData(1));
         assertTrue(refusal.getMessage().contains("Change this to " + copy.directory(1)), refusal.getMessage());
 
         var moved = new LocalCluster(Files.move(original.home(), dir.resolve("moved")));
-        assertThrows(Refusal.class, () -> moved.needOwnData(1));
+        assertThrows(CommandRefusedException.class, () -> moved.needOwnData(1));
     }
 
     @Test
@@ -71,6 +71,7 @@ class LocalClusterTest {
         assertEquals(
                 new NodePorts(9094, 9097, 9101, 9646),
                 NodePorts.choose(3, true, Optional.empty(), port -> true).get(2));
-        assertThrows(Refusal.class, () -> NodePorts.choose(1, false, Optional.of(65_534), port -> true));
+        assertThrows(
+                CommandRefusedException.class, () -> NodePorts.choose(1, false, Optional.of(65_534), port -> true));
     }
 }

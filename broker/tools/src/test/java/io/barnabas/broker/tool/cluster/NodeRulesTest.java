@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-import io.barnabas.broker.client.balance.BrokerState;
-import io.barnabas.broker.client.balance.Layout;
-import io.barnabas.broker.client.balance.PartitionState;
 import io.barnabas.broker.format.Release;
+import io.barnabas.broker.planner.BrokerState;
+import io.barnabas.broker.planner.ClusterLayout;
+import io.barnabas.broker.planner.PartitionState;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.ApiKey;
@@ -23,10 +23,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class NodeRulesTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
-    private static Members members(boolean isFixed, List<Integer> voters, List<Integer> silent) {
-        var byId = new TreeMap<Integer, Members.Voter>();
-        voters.forEach(id -> byId.put(id, new Members.Voter(Uuid.ZERO, silent.contains(id) ? 0 : 60_000)));
-        return new Members("c", new TreeMap<>(Map.of(1, "a:1", 2, "b:1", 3, "c:1")), List.of(), byId, 1, isFixed);
+    private static ClusterMembers members(boolean isFixed, List<Integer> voters, List<Integer> silent) {
+        var byId = new TreeMap<Integer, ClusterMembers.Voter>();
+        voters.forEach(id -> byId.put(id, new ClusterMembers.Voter(Uuid.ZERO, silent.contains(id) ? 0 : 60_000)));
+        return new ClusterMembers(
+                "c", new TreeMap<>(Map.of(1, "a:1", 2, "b:1", 3, "c:1")), List.of(), byId, 1, isFixed);
     }
 
     private static BrokerState up(int id) {
@@ -37,8 +38,8 @@ class NodeRulesTest {
         return BrokerState.of(id, null).asDown();
     }
 
-    private static Layout layout(List<Integer> replicas, List<Integer> inSync, BrokerState... brokers) {
-        return new Layout(List.of(brokers), List.of(new PartitionState("t", 0, replicas, inSync, 1)));
+    private static ClusterLayout layout(List<Integer> replicas, List<Integer> inSync, BrokerState... brokers) {
+        return new ClusterLayout(List.of(brokers), List.of(new PartitionState("t", 0, replicas, inSync, 1)));
     }
 
     private static void assertSays(String expected, Optional<String> reason) {
@@ -131,14 +132,14 @@ class NodeRulesTest {
     void anUpgradeNamesEveryNodeThatIsNotReadyAndLowersNothing() {
         int newest = Release.latest().level();
         var answers = Map.of(1, node(newest, 30), 2, node(30, 29));
-        var raises = Upgrade.raises(answers);
-        assertEquals(List.of(new Upgrade.Raise("metadata.version", 30, newest)), raises);
+        var raises = UpgradeAction.raises(answers);
+        assertEquals(List.of(new UpgradeAction.Raise("metadata.version", 30, newest)), raises);
         assertEquals(
                 List.of("Node 2 does not support", "Node 3 does not answer.", "Node 8 does not answer."),
-                Upgrade.obstacles(members(false, List.of(1, 7, 8), List.of(8)), answers, raises).stream()
+                UpgradeAction.obstacles(members(false, List.of(1, 7, 8), List.of(8)), answers, raises).stream()
                         .map(sentence -> sentence.substring(0, 23))
                         .toList());
-        assertEquals(List.of(), Upgrade.raises(Map.of(1, node(newest + 1, newest + 1))));
+        assertEquals(List.of(), UpgradeAction.raises(Map.of(1, node(newest + 1, newest + 1))));
     }
 
     @Test
@@ -148,11 +149,11 @@ class NodeRulesTest {
         answers.values().forEach(answer -> answer.finalizedFeatures()
                 .removeIf(each -> each.name().equals("barnabas.version")));
         answers.get(2).supportedFeatures().removeIf(each -> each.name().equals("barnabas.version"));
-        var raises = Upgrade.raises(answers);
-        assertEquals(List.of(new Upgrade.Raise("barnabas.version", 0, 1)), raises);
+        var raises = UpgradeAction.raises(answers);
+        assertEquals(List.of(new UpgradeAction.Raise("barnabas.version", 0, 1)), raises);
         assertEquals(
                 List.of("Node 2 does not support barnabas.version 1. Restart it with the new version."),
-                Upgrade.obstacles(members(false, List.of(1), List.of()), answers, raises));
+                UpgradeAction.obstacles(members(false, List.of(1), List.of()), answers, raises));
     }
 
     @Test
@@ -161,8 +162,9 @@ class NodeRulesTest {
         var old = node(newest, newest);
         var current = node(newest, newest);
         current.apiKeys().add(new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.SHARE_GROUP_HEARTBEAT.id()));
-        assertEquals(Optional.empty(), Upgrade.earlierReleases(Map.of(1, current)));
-        assertSays("Node 2 runs an earlier release", Upgrade.earlierReleases(Map.of(1, current, 2, old)));
-        assertSays("Nodes 2, 3 run an earlier release", Upgrade.earlierReleases(Map.of(1, current, 3, old, 2, old)));
+        assertEquals(Optional.empty(), UpgradeAction.earlierReleases(Map.of(1, current)));
+        assertSays("Node 2 runs an earlier release", UpgradeAction.earlierReleases(Map.of(1, current, 2, old)));
+        assertSays(
+                "Nodes 2, 3 run an earlier release", UpgradeAction.earlierReleases(Map.of(1, current, 3, old, 2, old)));
     }
 }

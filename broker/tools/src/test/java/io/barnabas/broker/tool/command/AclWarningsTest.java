@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.barnabas.broker.client.access.AclWords;
-import io.barnabas.broker.client.access.Permission;
+import io.barnabas.protocol.acl.AclPermission;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class AclWarningsTest {
     private static List<String> warnings(String user, String resource) {
         return AclWarnings.of(
-                AclWords.acls(Permission.DENY, user, "describe", List.of(resource), "*"),
+                AclWords.acls(AclPermission.DENY, user, "describe", List.of(resource), "*"),
                 () -> Set.of("prices-eu", "com.example.orders"),
                 () -> Set.of("shop"));
     }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.tool.launch.Usage;
+import io.barnabas.broker.tool.launch.HelpTexts;
 import io.barnabas.broker.tool.terminal.Help;
 import joptsimple.OptionParser;
 import org.junit.jupiter.api.Test;
@@ -38,16 +38,16 @@ class CommandsDocTest {
     }
 
     private static String page() {
-        var overview = Usage.of("barnabas");
+        var overview = HelpTexts.of("barnabas");
         var common = new OptionParser();
         Call.declare(common);
         var page = new StringBuilder(block(overview))
                 .append("\n## Common options\nThe commands whose usage ends with `[OPTION]...` also take these, except")
                 .append(" `format`:\n\n")
                 .append(block(options(common)));
-        for (var word : Usage.commands()) {
+        for (var word : HelpTexts.commands()) {
             if (!WITHOUT_SECTION.contains(word)) {
-                var help = Usage.of(word);
+                var help = HelpTexts.of(word);
                 page.append("\n## " + word + "\n").append(help.equals(overview) ? family(word) : block(help));
             }
         }

@@ -6,12 +6,12 @@ import java.util.Map;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.tool.command.MirrorPair.End;
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.tool.mirror.CommandOutput;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
-import io.barnabas.broker.tool.mirror.move.Writers;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ class CutOverQuietIT extends OnMirrorPair {
 
     @Test
     void aLastWriteStartsItAnewAtOnce() {
-        var writer = cutOver("orders", Writers.STOPPED);
+        var writer = cutOver("orders", WriterExclusion.STOPPED);
 
         assertTrue(writer.quietMs >= 2_000, "quiet for " + writer.quietMs + " ms");
         long noticedMs = writer.nowMs - writer.quietMs - writer.wroteMs;
@@ -39,7 +39,7 @@ class CutOverQuietIT extends OnMirrorPair {
     /** As a super user, the writer passes the fence. */
     @Test
     void theFenceIsReportedWithItsOwnTime() {
-        var writer = cutOver("fenced", Writers.FENCED);
+        var writer = cutOver("fenced", WriterExclusion.FENCED);
 
         assertEquals(
                 List.of(
@@ -49,12 +49,12 @@ class CutOverQuietIT extends OnMirrorPair {
         assertTrue(writer.fencedMs > writer.quietMs, writer.lines::toString);
     }
 
-    private LateWriter cutOver(String topic, Writers writers) {
+    private LateWriter cutOver(String topic, WriterExclusion writers) {
         pair.mirror(topic, 1);
         var writer = new LateWriter(source, topic);
         try (var there = source.client();
                 var here = target.client()) {
-            var migration = new Migration(here.useClock(writer), servers -> there.useClock(writer), writer);
+            var migration = new MirrorClusters(here.useClock(writer), servers -> there.useClock(writer), writer);
             var options = new CutOverOptions(TopicChoice.of(topic), writers, CutOverOptions.DEFAULT_TIMEOUT_MS, false);
             new CutOver(migration).run(options, true);
         }
@@ -63,7 +63,7 @@ class CutOverQuietIT extends OnMirrorPair {
     }
 
     /** Writes once more after it was told to stop. Its time passes only in the pauses of the command. */
-    private static final class LateWriter implements ClientClock, Output {
+    private static final class LateWriter implements ClientClock, CommandOutput {
         private final End source;
         private final String topic;
         private final ClientClock real = new SystemClientClock(() -> false);

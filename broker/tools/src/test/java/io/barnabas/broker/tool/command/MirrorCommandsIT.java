@@ -1,10 +1,10 @@
 package io.barnabas.broker.tool.command;
 
 import io.barnabas.broker.client.HurriedClock;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
-import io.barnabas.broker.tool.mirror.copy.Start;
+import io.barnabas.broker.tool.mirror.copy.MirrorStartCommand;
 import io.barnabas.broker.tool.mirror.copy.StartOptions;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.storage.testing.FreePorts;
@@ -80,10 +80,10 @@ class MirrorCommandsIT extends OnMirrorPair {
         var clock = new HurriedClock();
         try (var here = target.client();
                 var there = source.client()) {
-            var migration = new Migration(here.useClock(clock), servers -> there.useClock(clock), new NoOutput());
+            var migration = new MirrorClusters(here.useClock(clock), servers -> there.useClock(clock), new NoOutput());
             var options =
                     StartOptions.of("127.0.0.1:" + FreePorts.take(1).get(0)).withTopics(TopicChoice.of(topics));
-            return assertThrows(ApiException.class, () -> new Start(migration).run(options, true));
+            return assertThrows(ApiException.class, () -> new MirrorStartCommand(migration).run(options, true));
         }
     }
 

@@ -8,10 +8,10 @@ import java.util.Map;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClusterChannel;
 import io.barnabas.broker.client.SystemClientClock;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
-import io.barnabas.broker.tool.mirror.copy.Sync;
+import io.barnabas.broker.tool.mirror.copy.MirrorSync;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeAclsRequest;
@@ -142,9 +142,9 @@ class MirrorRightsIT extends OnMirrorPair {
         try (var here = target.client();
                 var there = source.client()) {
             var failing = withoutAcls(there.useClock(clock));
-            var migration = new Migration(here.useClock(clock), servers -> failing, new NoOutput());
+            var migration = new MirrorClusters(here.useClock(clock), servers -> failing, new NoOutput());
             long lastSyncMs = migration.state().newest().lastSyncMs();
-            var problems = new Sync(migration).all(TopicChoice.ALL).problems();
+            var problems = new MirrorSync(migration).all(TopicChoice.ALL).problems();
             assertTrue(problems.get(0).startsWith("ACLs are not synced"), problems::toString);
             assertEquals(lastSyncMs, migration.state().newest().lastSyncMs());
             assertNull(migration.state().topic("later"));

@@ -14,7 +14,7 @@ import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.tool.Tools;
 import io.barnabas.broker.tool.mirror.HaltReason;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
 import io.barnabas.harness.TestProcesses;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
@@ -97,7 +97,7 @@ class MirrorSentencesIT extends OnMirrorPair {
         pair.mirror("tried", 1);
         var clock = new SystemClientClock(() -> false);
         try (var client = target.client()) {
-            var migration = new Migration(client.useClock(clock), null, new NoOutput());
+            var migration = new MirrorClusters(client.useClock(clock), null, new NoOutput());
             var halt = new MirrorTopicChange()
                     .name("tried")
                     .topicId(migration.state().topic("tried").topicId())

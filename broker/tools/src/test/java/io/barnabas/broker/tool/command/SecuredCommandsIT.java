@@ -19,7 +19,7 @@ import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.broker.tool.Launcher;
 import io.barnabas.broker.tool.command.Running.Answer;
-import io.barnabas.broker.tool.launch.Invocation;
+import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.security.ClientFile;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.storage.testing.FreePorts;
@@ -135,7 +135,7 @@ class SecuredCommandsIT {
         var environment = Map.of(ClientFile.VARIABLE, file(user).getFileName().toString());
         int code = Launcher.run(
                 List.of("cluster", "status", "--server", secured),
-                new Invocation(folder, folder, environment, printer, printer, false));
+                new LauncherInvocation(folder, folder, environment, printer, printer, false));
         return new Answer(code, "", out.toString(StandardCharsets.UTF_8));
     }
 

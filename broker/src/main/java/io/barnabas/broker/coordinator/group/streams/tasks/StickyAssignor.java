@@ -31,10 +31,10 @@ public final class StickyAssignor {
 
     private final List<Seat> seats = new ArrayList<>();
     private final TreeSet<Instance> instances = new TreeSet<>(INSTANCES_BY_LOAD);
-    private final Map<Task, Seat> lastActive = new HashMap<>();
+    private final Map<StreamsTask, Seat> lastActive = new HashMap<>();
 
     /** For each task, the members that have its state; the best comes first. */
-    private final Map<Task, List<Seat>> withState = new HashMap<>();
+    private final Map<StreamsTask, List<Seat>> withState = new HashMap<>();
 
     private int evenShare;
 
@@ -47,13 +47,14 @@ public final class StickyAssignor {
      * @param last its last target assignment
      * @param offsets how far the state on its disk has come, as it has reported
      */
-    public record Member(String id, String processId, Map<Task, Role> last, Map<Task, Long> offsets) {}
+    public record Member(
+            String id, String processId, Map<StreamsTask, TaskRole> last, Map<StreamsTask, Long> offsets) {}
 
     /** A process. Its members are threads that share one state directory. */
     private static final class Instance {
         final String processId;
         final TreeSet<Seat> seats = new TreeSet<>(SEATS_BY_LOAD);
-        final Set<Task> tasks = new HashSet<>();
+        final Set<StreamsTask> tasks = new HashSet<>();
 
         Instance(String processId) {
             this.processId = processId;
@@ -64,7 +65,7 @@ public final class StickyAssignor {
     private static final class Seat {
         final String memberId;
         final Instance instance;
-        final Map<Task, Role> tasks = new HashMap<>();
+        final Map<StreamsTask, TaskRole> tasks = new HashMap<>();
 
         Seat(String memberId, Instance instance) {
             this.memberId = memberId;
@@ -74,7 +75,7 @@ public final class StickyAssignor {
 
     private StickyAssignor(Collection<Member> members) {
         var byProcess = new HashMap<String, Instance>();
-        var progress = new HashMap<Task, Map<Seat, Long>>();
+        var progress = new HashMap<StreamsTask, Map<Seat, Long>>();
         for (var member : members) {
             var seat = new Seat(member.id(), byProcess.computeIfAbsent(member.processId(), Instance::new));
             seat.instance.seats.add(seat);
@@ -83,7 +84,7 @@ public final class StickyAssignor {
             member.last().forEach((task, role) -> {
                 // A task that is running is ahead of any state that only lies on a disk.
                 offsets.put(task, Long.MAX_VALUE);
-                if (role == Role.ACTIVE) {
+                if (role == TaskRole.ACTIVE) {
                     lastActive.put(task, seat);
                 }
             });
@@ -106,21 +107,21 @@ public final class StickyAssignor {
      * @param members not empty
      * @param stateful only these tasks get standby tasks
      */
-    public static Map<String, Map<Task, Role>> assign(
-            Collection<Member> members, List<Task> tasks, Predicate<Task> stateful, int standbyReplicas) {
+    public static Map<String, Map<StreamsTask, TaskRole>> assign(
+            Collection<Member> members, List<StreamsTask> tasks, Predicate<StreamsTask> stateful, int standbyReplicas) {
         var assignor = new StickyAssignor(members);
         // In this order, a member with too many tasks keeps some of each subtopology.
         var byPartition = tasks.stream()
-                .sorted(Comparator.comparingInt(Task::partition).thenComparing(Task::subtopology))
+                .sorted(Comparator.comparingInt(StreamsTask::partition).thenComparing(StreamsTask::subtopology))
                 .toList();
         assignor.assignActive(byPartition);
         assignor.assignStandby(byPartition.stream().filter(stateful).toList(), standbyReplicas, tasks.size());
-        var assignment = new TreeMap<String, Map<Task, Role>>();
+        var assignment = new TreeMap<String, Map<StreamsTask, TaskRole>>();
         assignor.seats.forEach(seat -> assignment.put(seat.memberId, seat.tasks));
         return assignment;
     }
 
-    private void assignActive(List<Task> tasks) {
+    private void assignActive(List<StreamsTask> tasks) {
         evenShare = tasks.size() / seats.size();
         extras = tasks.size() % seats.size();
         var open = giveActive(tasks, lastActive::get);
@@ -140,8 +141,8 @@ public final class StickyAssignor {
     }
 
     /** Returns the tasks for which {@code choice} had no member with room. */
-    private List<Task> giveActive(List<Task> tasks, Function<Task, Seat> choice) {
-        var open = new ArrayList<Task>();
+    private List<StreamsTask> giveActive(List<StreamsTask> tasks, Function<StreamsTask, Seat> choice) {
+        var open = new ArrayList<StreamsTask>();
         for (var task : tasks) {
             var seat = choice.apply(task);
             if (seat != null && hasRoom(seat)) {
@@ -153,21 +154,21 @@ public final class StickyAssignor {
         return open;
     }
 
-    private void giveActive(Seat seat, Task task) {
+    private void giveActive(Seat seat, StreamsTask task) {
         if (seat.tasks.size() == evenShare) {
             extras--;
         }
-        give(seat, task, Role.ACTIVE);
+        give(seat, task, TaskRole.ACTIVE);
     }
 
     private boolean hasRoom(Seat seat) {
         return seat.tasks.size() < evenShare + (extras > 0 ? 1 : 0);
     }
 
-    private void assignStandby(List<Task> tasks, int wanted, int activeTasks) {
+    private void assignStandby(List<StreamsTask> tasks, int wanted, int activeTasks) {
         int copies = Math.min(wanted, instances.size() - 1);
         long quota = (activeTasks + (long) copies * tasks.size() + seats.size() - 1) / seats.size();
-        var open = new ArrayList<Task>();
+        var open = new ArrayList<StreamsTask>();
         for (var task : tasks) {
             Predicate<Seat> fits = seat -> seat.tasks.size() < quota && !seat.instance.tasks.contains(task);
             for (int copy = 0; copy < copies; copy++) {
@@ -175,7 +176,7 @@ public final class StickyAssignor {
                 if (seat == null) {
                     open.add(task);
                 } else {
-                    give(seat, task, Role.STANDBY);
+                    give(seat, task, TaskRole.STANDBY);
                 }
             }
         }
@@ -188,16 +189,16 @@ public final class StickyAssignor {
             var keeper = seat.tasks.size() < quota
                     ? null
                     : first(withState(task), other -> !other.instance.tasks.contains(task));
-            give(keeper == null ? seat : keeper, task, Role.STANDBY);
+            give(keeper == null ? seat : keeper, task, TaskRole.STANDBY);
         }
     }
 
-    private List<Seat> withState(Task task) {
+    private List<Seat> withState(StreamsTask task) {
         return withState.getOrDefault(task, List.of());
     }
 
     /** Each member that has the task's state, followed by the least loaded member of its process. */
-    private List<Seat> nearState(Task task) {
+    private List<Seat> nearState(StreamsTask task) {
         return withState(task).stream()
                 .flatMap(seat -> Stream.of(seat, seat.instance.seats.first()))
                 .toList();
@@ -207,7 +208,7 @@ public final class StickyAssignor {
         return candidates.stream().filter(test).findFirst().orElse(null);
     }
 
-    private void give(Seat seat, Task task, Role role) {
+    private void give(Seat seat, StreamsTask task, TaskRole role) {
         // Both sets are ordered by load, which is about to change.
         instances.remove(seat.instance);
         seat.instance.seats.remove(seat);

@@ -23,7 +23,7 @@ final class PartitionCounts {
     private static final int NAMED_TOPICS = 3;
     private static final short DEFAULT_REPLICATION = -1;
 
-    private final Topology topology;
+    private final StreamsTopology topology;
     private final Topics topics;
 
     /** The partition counts that internal topics should have. */
@@ -39,17 +39,17 @@ final class PartitionCounts {
     /** For each subtopology, the partition count of its widest source topic. */
     private final Map<String, Integer> sourceWidths = new HashMap<>();
 
-    PartitionCounts(Topology topology, Topics topics) {
+    PartitionCounts(StreamsTopology topology, Topics topics) {
         this.topology = topology;
         this.topics = topics;
     }
 
-    Layout layout() {
+    ConfiguredTopology layout() {
         var absent = new TreeSet<String>();
         topology.subtopologies().forEach(subtopology -> absent.addAll(subtopology.sourceTopics()));
         absent.removeIf(topic -> topics.byName(topic) != null);
         if (!absent.isEmpty()) {
-            return unusable(Status.MISSING_SOURCE_TOPICS, "Source topics " + some(absent) + " are missing.");
+            return unusable(HeartbeatStatus.MISSING_SOURCE_TOPICS, "Source topics " + some(absent) + " are missing.");
         }
         String flaw = countRepartitionTopics();
         if (flaw != null) {
@@ -59,13 +59,13 @@ final class PartitionCounts {
             for (var group : subtopology.copartitionGroups()) {
                 String mismatch = copartition(subtopology, group);
                 if (mismatch != null) {
-                    return unusable(Status.INCORRECTLY_PARTITIONED_TOPICS, mismatch);
+                    return unusable(HeartbeatStatus.INCORRECTLY_PARTITIONED_TOPICS, mismatch);
                 }
             }
         }
         var taskCounts = new HashMap<String, Integer>();
         for (var subtopology : topology.subtopologies()) {
-            int tasks = widest(Topology.inputsOf(subtopology));
+            int tasks = widest(StreamsTopology.inputsOf(subtopology));
             if (tasks == 0) {
                 return unusable(null, "Subtopology " + subtopology.subtopologyId() + " reads no topic.");
             }
@@ -157,29 +157,29 @@ final class PartitionCounts {
                 : joined.stream().filter(fixed::contains).toList();
     }
 
-    private Layout compareWithCluster(Map<String, Integer> taskCounts) {
+    private ConfiguredTopology compareWithCluster(Map<String, Integer> taskCounts) {
         var missing = new HashMap<String, CreatableTopic>();
         for (var subtopology : topology.subtopologies()) {
-            for (var topic : Topology.internalTopicsOf(subtopology)) {
+            for (var topic : StreamsTopology.internalTopicsOf(subtopology)) {
                 int count = wanted.get(topic.name());
                 var existing = topics.byName(topic.name());
                 if (existing == null) {
                     missing.put(topic.name(), creatable(topic, count));
                 } else if (existing.partitionCount() != count) {
                     return unusable(
-                            Status.INCORRECTLY_PARTITIONED_TOPICS,
+                            HeartbeatStatus.INCORRECTLY_PARTITIONED_TOPICS,
                             "Existing topic " + topic.name() + " has different number of partitions: expected " + count
                                     + ", found " + existing.partitionCount());
                 }
             }
         }
         return missing.isEmpty()
-                ? new Layout(taskCounts, wanted, List.of(), null, null)
-                : new Layout(
+                ? new ConfiguredTopology(taskCounts, wanted, List.of(), null, null)
+                : new ConfiguredTopology(
                         Map.of(),
                         Map.of(),
                         List.copyOf(missing.values()),
-                        Status.MISSING_INTERNAL_TOPICS,
+                        HeartbeatStatus.MISSING_INTERNAL_TOPICS,
                         "Internal topics are missing: " + some(missing.keySet()));
     }
 
@@ -206,8 +206,8 @@ final class PartitionCounts {
         return names.stream().mapToInt(this::countOf).max().orElse(0);
     }
 
-    private static Layout unusable(Status trouble, String detail) {
-        return new Layout(Map.of(), Map.of(), List.of(), trouble, detail);
+    private static ConfiguredTopology unusable(HeartbeatStatus trouble, String detail) {
+        return new ConfiguredTopology(Map.of(), Map.of(), List.of(), trouble, detail);
     }
 
     private static String some(Collection<String> names) {

@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks the promises of the assignor on seeded random groups whose members come and go. */
 class StickyAssignorTest {
-    private static boolean isStateful(Task task) {
+    private static boolean isStateful(StreamsTask task) {
         return !task.subtopology().equals("0");
     }
 
@@ -25,7 +25,7 @@ class StickyAssignorTest {
             var random = new Random(seed);
             var tasks = tasks(random.ints(1 + random.nextInt(4), 1, 12).toArray());
             var processes = new TreeMap<String, String>();
-            Map<String, Map<Task, Role>> last = Map.of();
+            Map<String, Map<StreamsTask, TaskRole>> last = Map.of();
             for (int round = 0; round < 8; round++) {
                 processes.keySet().removeIf(member -> random.nextInt(5) == 0);
                 do {
@@ -43,9 +43,9 @@ class StickyAssignorTest {
     }
 
     private static void checkCopies(
-            Map<String, Map<Task, Role>> next,
+            Map<String, Map<StreamsTask, TaskRole>> next,
             Map<String, String> processes,
-            List<Task> tasks,
+            List<StreamsTask> tasks,
             int standbys,
             String where) {
         int possible = Math.min(standbys, new HashSet<>(processes.values()).size() - 1);
@@ -61,7 +61,7 @@ class StickyAssignorTest {
             assertEquals(
                     1,
                     holders.stream()
-                            .filter(member -> next.get(member).get(task) == Role.ACTIVE)
+                            .filter(member -> next.get(member).get(task) == TaskRole.ACTIVE)
                             .count(),
                     where);
         }
@@ -69,14 +69,17 @@ class StickyAssignorTest {
 
     /** No balanced assignment would leave more active tasks where they were. */
     private static void checkBalanceAndMoves(
-            Map<String, Map<Task, Role>> last, Map<String, Map<Task, Role>> next, int tasks, String where) {
+            Map<String, Map<StreamsTask, TaskRole>> last,
+            Map<String, Map<StreamsTask, TaskRole>> next,
+            int tasks,
+            String where) {
         int share = tasks / next.size();
         int mayKeep = 0;
         int aboveShare = 0;
         int kept = 0;
         for (var member : next.entrySet()) {
-            var now = Role.ACTIVE.in(member.getValue());
-            var before = Role.ACTIVE.in(last.getOrDefault(member.getKey(), Map.of()));
+            var now = TaskRole.ACTIVE.in(member.getValue());
+            var before = TaskRole.ACTIVE.in(last.getOrDefault(member.getKey(), Map.of()));
             assertTrue(now.size() == share || now.size() == share + 1, where);
             mayKeep += Math.min(share, before.size());
             aboveShare += before.size() > share ? 1 : 0;
@@ -102,9 +105,9 @@ class StickyAssignorTest {
         var tasks = tasks(0, 3);
         var last = Map.of(
                 "a",
-                Map.of(tasks.get(0), Role.ACTIVE),
+                Map.of(tasks.get(0), TaskRole.ACTIVE),
                 "b",
-                Map.of(tasks.get(1), Role.ACTIVE, tasks.get(2), Role.STANDBY));
+                Map.of(tasks.get(1), TaskRole.ACTIVE, tasks.get(2), TaskRole.STANDBY));
         var next = assign(Map.of("a", "p", "b", "q"), last, tasks, 1);
         assertEquals("b", owners(next).get(tasks.get(2)));
     }
@@ -121,25 +124,28 @@ class StickyAssignorTest {
         assertEquals("c", owners.get(tasks.get(1)));
     }
 
-    private static Map<String, Map<Task, Role>> assign(
-            Map<String, String> processes, Map<String, Map<Task, Role>> last, List<Task> tasks, int standbys) {
+    private static Map<String, Map<StreamsTask, TaskRole>> assign(
+            Map<String, String> processes,
+            Map<String, Map<StreamsTask, TaskRole>> last,
+            List<StreamsTask> tasks,
+            int standbys) {
         var members = processes.keySet().stream()
                 .map(id -> new StickyAssignor.Member(id, processes.get(id), last.getOrDefault(id, Map.of()), Map.of()))
                 .toList();
         return StickyAssignor.assign(members, tasks, StickyAssignorTest::isStateful, standbys);
     }
 
-    private static Map<Task, String> owners(Map<String, Map<Task, Role>> assignment) {
-        var owners = new HashMap<Task, String>();
-        assignment.forEach((member, tasks) -> Role.ACTIVE.in(tasks).forEach(task -> owners.put(task, member)));
+    private static Map<StreamsTask, String> owners(Map<String, Map<StreamsTask, TaskRole>> assignment) {
+        var owners = new HashMap<StreamsTask, String>();
+        assignment.forEach((member, tasks) -> TaskRole.ACTIVE.in(tasks).forEach(task -> owners.put(task, member)));
         return owners;
     }
 
-    private static List<Task> tasks(int... counts) {
-        var tasks = new ArrayList<Task>();
+    private static List<StreamsTask> tasks(int... counts) {
+        var tasks = new ArrayList<StreamsTask>();
         for (int subtopology = 0; subtopology < counts.length; subtopology++) {
             for (int partition = 0; partition < counts[subtopology]; partition++) {
-                tasks.add(new Task(Integer.toString(subtopology), partition));
+                tasks.add(new StreamsTask(Integer.toString(subtopology), partition));
             }
         }
         return tasks;

@@ -10,7 +10,7 @@ import io.barnabas.protocol.record.RecordBatch;
 final class BatchComparison {
     private BatchComparison() {}
 
-    static Optional<Difference> compare(Span span, Piece source, Piece copy) {
+    static Optional<CopyDifference> compare(OffsetSpan span, FetchedRange source, FetchedRange copy) {
         if (source.bytes().equals(copy.bytes())) {
             return Optional.empty();
         }
@@ -38,25 +38,25 @@ final class BatchComparison {
         return batches;
     }
 
-    private static Optional<Difference> only(Span span, RecordBatch batch, String what) {
-        return Optional.of(Difference.at(span.place(), Math.max(span.from(), batch.baseOffset()), what));
+    private static Optional<CopyDifference> only(OffsetSpan span, RecordBatch batch, String what) {
+        return Optional.of(CopyDifference.at(span.place(), Math.max(span.from(), batch.baseOffset()), what));
     }
 
-    private static Difference explain(TopicPartition place, RecordBatch source, RecordBatch copy) {
-        return Mismatches.ofBatches(place, source, copy)
+    private static CopyDifference explain(TopicPartition place, RecordBatch source, RecordBatch copy) {
+        return RecordMismatches.ofBatches(place, source, copy)
                 .or(() -> firstRecord(place, source, copy))
-                .orElseGet(() ->
-                        Difference.at(place, copy.baseOffset(), "The batch has the same records, but other bytes."));
+                .orElseGet(() -> CopyDifference.at(
+                        place, copy.baseOffset(), "The batch has the same records, but other bytes."));
     }
 
-    private static Optional<Difference> firstRecord(TopicPartition place, RecordBatch source, RecordBatch copy) {
+    private static Optional<CopyDifference> firstRecord(TopicPartition place, RecordBatch source, RecordBatch copy) {
         try (var theirs = source.cursor();
                 var ours = copy.cursor()) {
             while (true) {
                 long theirOffset = theirs.advance() ? theirs.offset() : Long.MAX_VALUE;
                 long ourOffset = ours.advance() ? ours.offset() : Long.MAX_VALUE;
                 if (theirOffset != ourOffset) {
-                    return Optional.of(Difference.at(
+                    return Optional.of(CopyDifference.at(
                             place,
                             Math.min(theirOffset, ourOffset),
                             theirOffset < ourOffset
@@ -66,7 +66,7 @@ final class BatchComparison {
                 if (ourOffset == Long.MAX_VALUE) {
                     return Optional.empty();
                 }
-                var difference = Mismatches.ofRecords(place, theirs.record(), ours.record());
+                var difference = RecordMismatches.ofRecords(place, theirs.record(), ours.record());
                 if (difference.isPresent()) {
                     return difference;
                 }

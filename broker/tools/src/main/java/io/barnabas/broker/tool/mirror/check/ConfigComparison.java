@@ -3,8 +3,8 @@ package io.barnabas.broker.tool.mirror.check;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.copy.TopicConfigs;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.copy.TopicConfigTranslator;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
@@ -13,14 +13,14 @@ import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResul
 final class ConfigComparison {
     private ConfigComparison() {}
 
-    static void run(Migration migration, List<String> topics, Findings findings) {
+    static void run(MirrorClusters migration, List<String> topics, FirstDifferences findings) {
         var theirs = migration.source().configs().ofTopics(topics);
         var ours = migration.target().configs().ofTopics(topics);
         for (var topic : topics) {
             var copied = effective(ours.get(topic), "here");
             effective(theirs.get(topic), "at the source").forEach((key, value) -> {
                 if (!value.equals(copied.get(key))) {
-                    findings.add(Difference.of(
+                    findings.add(CopyDifference.of(
                             topic,
                             key + " is " + value + " at the source, and " + copied.getOrDefault(key, "not set")
                                     + " in the copy. \"barnabas mirror sync\" copies it."));
@@ -36,6 +36,6 @@ final class ConfigComparison {
                     error,
                     "The configs of " + described.resourceName() + " cannot be read " + where + ": " + error.message());
         }
-        return TopicConfigs.translate(described.configs(), Map.of()).configs();
+        return TopicConfigTranslator.translate(described.configs(), Map.of()).configs();
     }
 }

@@ -12,7 +12,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.client.PendingOffsets;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.protocol.TopicPartition;
 
@@ -21,14 +21,14 @@ import io.barnabas.protocol.TopicPartition;
  * expected to differ. So is one that points beyond the copy, because a sync holds it back.
  */
 final class GroupComparison {
-    private final Migration migration;
+    private final MirrorClusters migration;
     private final Set<String> topics;
     private final Map<String, SortedMap<TopicPartition, CommittedPosition>> earlier = new TreeMap<>();
     private final Set<String> refused = new TreeSet<>();
     private final Set<String> following = new TreeSet<>();
 
     /** Takes a first look at the source, by which {@link #run} later tells the groups that are at work. */
-    GroupComparison(Migration migration, Collection<String> topics) {
+    GroupComparison(MirrorClusters migration, Collection<String> topics) {
         this.migration = migration;
         this.topics = new TreeSet<>(topics);
         if (!topics.isEmpty()) {
@@ -42,7 +42,7 @@ final class GroupComparison {
         return SourceGroups.lastOffsets(client, topics::contains, null);
     }
 
-    void run(Findings findings) {
+    void run(FirstDifferences findings) {
         if (earlier.isEmpty()) {
             return;
         }
@@ -59,7 +59,7 @@ final class GroupComparison {
                         return;
                     }
                     if (withMembersHere.contains(group)) {
-                        findings.add(Difference.at(
+                        findings.add(CopyDifference.at(
                                 place,
                                 -1,
                                 text(group, theirs, copied) + " It has members here, so no sync changes it."));
@@ -68,7 +68,7 @@ final class GroupComparison {
                             || theirs.offset() > ends.getOrDefault(place, Long.MAX_VALUE)) {
                         following.add(group);
                     } else {
-                        findings.add(Difference.at(
+                        findings.add(CopyDifference.at(
                                 place, -1, text(group, theirs, copied) + " \"barnabas mirror sync\" copies it."));
                     }
                 }));

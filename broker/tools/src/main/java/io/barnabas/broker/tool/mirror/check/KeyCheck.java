@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 
 import io.barnabas.broker.client.LogBound;
-import io.barnabas.broker.tool.mirror.check.BatchReader.Isolation;
+import io.barnabas.broker.tool.mirror.check.StoredBatchReader.Isolation;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.record.RecordBatch;
 
@@ -25,13 +25,18 @@ final class KeyCheck {
 
     private static final long NO_VALUE = -1;
 
-    private final Side source;
-    private final Side copy;
-    private final Lockstep lockstep;
-    private final Findings findings;
+    private final ComparedCluster source;
+    private final ComparedCluster copy;
+    private final LockstepReader lockstep;
+    private final FirstDifferences findings;
     private final long memoryBytes;
 
-    KeyCheck(Side source, Side copy, Lockstep lockstep, Findings findings, long memoryBytes) {
+    KeyCheck(
+            ComparedCluster source,
+            ComparedCluster copy,
+            LockstepReader lockstep,
+            FirstDifferences findings,
+            long memoryBytes) {
         this.source = source;
         this.copy = copy;
         this.lockstep = lockstep;
@@ -40,9 +45,9 @@ final class KeyCheck {
     }
 
     /** @param spans sorted; neither side may have an open transaction in them */
-    void run(List<Span> spans) {
-        for (int i = 0; i < spans.size(); i += BatchReader.MOST_PARTITIONS) {
-            var group = spans.subList(i, Math.min(spans.size(), i + BatchReader.MOST_PARTITIONS));
+    void run(List<OffsetSpan> spans) {
+        for (int i = 0; i < spans.size(); i += StoredBatchReader.MOST_PARTITIONS) {
+            var group = spans.subList(i, Math.min(spans.size(), i + StoredBatchReader.MOST_PARTITIONS));
             for (var rests = group; !rests.isEmpty(); ) {
                 rests = pass(group, rests);
             }
@@ -50,10 +55,10 @@ final class KeyCheck {
     }
 
     /** Returns what is left for another pass. */
-    private List<Span> pass(List<Span> group, List<Span> rests) {
-        var memory = new Doubts.Memory(memoryBytes);
-        Map<TopicPartition, Doubts> doubts = new HashMap<>();
-        group.forEach(span -> doubts.put(span.place(), new Doubts(memory)));
+    private List<OffsetSpan> pass(List<OffsetSpan> group, List<OffsetSpan> rests) {
+        var memory = new UnmatchedKeys.Memory(memoryBytes);
+        Map<TopicPartition, UnmatchedKeys> doubts = new HashMap<>();
+        group.forEach(span -> doubts.put(span.place(), new UnmatchedKeys(memory)));
         lockstep.all(
                 rests,
                 Isolation.COMMITTED,
@@ -65,10 +70,10 @@ final class KeyCheck {
                 .toList();
     }
 
-    private void judge(List<Span> group, Map<TopicPartition, Doubts> doubts) {
+    private void judge(List<OffsetSpan> group, Map<TopicPartition, UnmatchedKeys> doubts) {
         excuseChanged(group, doubts);
-        Map<TopicPartition, Map<Key, Long>> theirs = Map.of();
-        Map<TopicPartition, Map<Key, Long>> ours = Map.of();
+        Map<TopicPartition, Map<RecordKey, Long>> theirs = Map.of();
+        Map<TopicPartition, Map<RecordKey, Long>> ours = Map.of();
         for (int look = 0; look < LOOKS; look++) {
             var spans = withoutDeleted(doubted(group, doubts));
             theirs = lastValues(source, spans, doubts);
@@ -90,18 +95,18 @@ final class KeyCheck {
         }
     }
 
-    private static Difference difference(TopicPartition place, long atSource, long inCopy) {
+    private static CopyDifference difference(TopicPartition place, long atSource, long inCopy) {
         return atSource > inCopy
-                ? Difference.at(
+                ? CopyDifference.at(
                         place, atSource, "At the source, this is the last record of its key. The copy lacks it.")
-                : Difference.at(
+                : CopyDifference.at(
                         place,
                         inCopy,
                         "In the copy, this is the last record of its key. The source has deleted the key or aborted"
                                 + " the record, and has removed the tombstone or the marker before it was copied.");
     }
 
-    private List<Span> doubted(List<Span> group, Map<TopicPartition, Doubts> doubts) {
+    private List<OffsetSpan> doubted(List<OffsetSpan> group, Map<TopicPartition, UnmatchedKeys> doubts) {
         return group.stream()
                 .filter(span -> !doubts.get(span.place()).keys().isEmpty())
                 .filter(span -> findings.wouldBeFirst(span.place(), span.from()))
@@ -109,7 +114,7 @@ final class KeyCheck {
     }
 
     /** A topic may have both compaction and retention. */
-    private List<Span> withoutDeleted(List<Span> spans) {
+    private List<OffsetSpan> withoutDeleted(List<OffsetSpan> spans) {
         var theirs = source.boundsOf(spans, LogBound.START);
         var ours = copy.boundsOf(spans, LogBound.START);
         return spans.stream()
@@ -119,17 +124,17 @@ final class KeyCheck {
     }
 
     /** Drops the doubts about keys that have a record beyond the compared offsets, on either side. */
-    private void excuseChanged(List<Span> group, Map<TopicPartition, Doubts> doubts) {
+    private void excuseChanged(List<OffsetSpan> group, Map<TopicPartition, UnmatchedKeys> doubts) {
         for (var side : List.of(source, copy)) {
             var spans = doubted(group, doubts);
             var ends = side.boundsOf(spans, LogBound.LAST_STABLE);
             var tails = spans.stream()
-                    .map(span -> new Span(span.place(), span.to(), ends.get(span.place())))
+                    .map(span -> new OffsetSpan(span.place(), span.to(), ends.get(span.place())))
                     .toList();
             Map<TopicPartition, Integer> extensions = new HashMap<>();
             side.scan(tails, Isolation.COMMITTED, (rest, piece) -> {
                 var place = rest.place();
-                var read = new Span(place, rest.from(), piece.next());
+                var read = new OffsetSpan(place, rest.from(), piece.next());
                 piece.committedBelow(read.to())
                         .forEach(batch -> doubts.get(place).settle(batch, read));
                 if (doubts.get(place).keys().isEmpty()) {
@@ -138,15 +143,15 @@ final class KeyCheck {
                 // The record that was expected here may have been replaced by one that came after the first look.
                 boolean follows =
                         piece.next() >= rest.to() && extensions.merge(place, 1, Integer::sum) <= MOST_EXTENSIONS;
-                return new Span(place, piece.next(), follows ? piece.end() : rest.to());
+                return new OffsetSpan(place, piece.next(), follows ? piece.end() : rest.to());
             });
         }
     }
 
     /** For each doubted key that a side has not deleted, the offset of its last record. */
-    private static Map<TopicPartition, Map<Key, Long>> lastValues(
-            Side side, List<Span> spans, Map<TopicPartition, Doubts> doubts) {
-        Map<TopicPartition, Map<Key, Long>> last = new HashMap<>();
+    private static Map<TopicPartition, Map<RecordKey, Long>> lastValues(
+            ComparedCluster side, List<OffsetSpan> spans, Map<TopicPartition, UnmatchedKeys> doubts) {
+        Map<TopicPartition, Map<RecordKey, Long>> last = new HashMap<>();
         spans.forEach(span -> last.put(span.place(), new HashMap<>()));
         side.scan(spans, Isolation.COMMITTED, (rest, piece) -> {
             for (var batch : piece.committedBelow(rest.to())) {
@@ -157,11 +162,12 @@ final class KeyCheck {
         return last;
     }
 
-    private static void noteValues(RecordBatch batch, Span span, Set<Key> wanted, Map<Key, Long> last) {
+    private static void noteValues(
+            RecordBatch batch, OffsetSpan span, Set<RecordKey> wanted, Map<RecordKey, Long> last) {
         try (var record = batch.keys()) {
             while (record.advance()) {
                 if (record.hasKey() && span.contains(record.offset())) {
-                    var key = new Key(record.key());
+                    var key = new RecordKey(record.key());
                     if (!record.hasValue()) {
                         last.remove(key);
                     } else if (wanted.contains(key)) {

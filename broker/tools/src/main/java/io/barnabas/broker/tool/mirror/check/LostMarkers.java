@@ -12,16 +12,16 @@ import io.barnabas.protocol.TopicPartition;
  * copied. A comparison of committed records ends before such a transaction, and would never see it.
  */
 final class LostMarkers {
-    private final Side source;
-    private final Side copy;
+    private final ComparedCluster source;
+    private final ComparedCluster copy;
 
-    LostMarkers(Side source, Side copy) {
+    LostMarkers(ComparedCluster source, ComparedCluster copy) {
         this.source = source;
         this.copy = copy;
     }
 
     /** @param spans of partitions that are still mirrored, each up to the high watermark that the copy has had */
-    void find(List<Span> spans, Findings findings) {
+    void find(List<OffsetSpan> spans, FirstDifferences findings) {
         var open = openHere(spans);
         var stable = source.boundsOf(spans, LogBound.LAST_STABLE);
         var starts = source.boundsOf(spans, LogBound.START);
@@ -32,9 +32,9 @@ final class LostMarkers {
 
         var ahead = spans.stream()
                 .filter(span -> !open.get(span.place()).isEmpty())
-                .map(span -> new Span(span.place(), span.to(), ends.get(span.place())))
+                .map(span -> new OffsetSpan(span.place(), span.to(), ends.get(span.place())))
                 .toList();
-        source.scan(ahead, BatchReader.Isolation.UNCOMMITTED, (rest, piece) -> {
+        source.scan(ahead, StoredBatchReader.Isolation.UNCOMMITTED, (rest, piece) -> {
             var waiting = open.get(rest.place());
             for (var batch : piece.batches()) {
                 if (batch.isControl() && batch.count() > 0) {
@@ -49,7 +49,7 @@ final class LostMarkers {
                 ahead.stream().filter(span -> !open.get(span.place()).isEmpty()).toList());
         stillOpen.forEach((place, firstOffsets) -> firstOffsets.forEach((producer, first) -> {
             if (first.equals(open.get(place).get(producer))) {
-                findings.add(Difference.at(
+                findings.add(CopyDifference.at(
                         place,
                         first,
                         "The transaction of producer " + producer + " is open in the copy. The source has ended it,"
@@ -59,11 +59,11 @@ final class LostMarkers {
     }
 
     /** The first offsets of the open transactions, by producer id. */
-    private Map<TopicPartition, Map<Long, Long>> openHere(List<Span> spans) {
+    private Map<TopicPartition, Map<Long, Long>> openHere(List<OffsetSpan> spans) {
         Map<TopicPartition, Map<Long, Long>> open = new TreeMap<>();
         copy.client()
                 .partitions()
-                .openTransactions(spans.stream().map(Span::place).toList())
+                .openTransactions(spans.stream().map(OffsetSpan::place).toList())
                 .forEach((place, producers) -> {
                     var firstOffsets = open.computeIfAbsent(place, key -> new TreeMap<>());
                     producers.forEach(each -> firstOffsets.put(each.producerId(), each.currentTxnStartOffset()));

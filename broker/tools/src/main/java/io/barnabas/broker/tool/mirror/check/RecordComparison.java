@@ -11,21 +11,22 @@ import io.barnabas.protocol.record.RecordCursor;
  * A record that only one side has may be right, so it only raises a doubt about its key.
  */
 final class RecordComparison {
-    private final Span span;
-    private final Doubts doubts;
+    private final OffsetSpan span;
+    private final UnmatchedKeys doubts;
 
-    private RecordComparison(Span span, Doubts doubts) {
+    private RecordComparison(OffsetSpan span, UnmatchedKeys doubts) {
         this.span = span;
         this.doubts = doubts;
     }
 
-    static Optional<Difference> compare(Span span, Piece source, Piece copy, Doubts doubts) {
+    static Optional<CopyDifference> compare(
+            OffsetSpan span, FetchedRange source, FetchedRange copy, UnmatchedKeys doubts) {
         return new RecordComparison(span, doubts)
                 .merge(source.committedBelow(span.to()), copy.committedBelow(span.to()));
     }
 
     /** Compaction keeps the first and the last offset in the header of a batch, so batches are paired by them. */
-    private Optional<Difference> merge(List<RecordBatch> theirs, List<RecordBatch> ours) {
+    private Optional<CopyDifference> merge(List<RecordBatch> theirs, List<RecordBatch> ours) {
         int t = 0;
         int o = 0;
         while (t < theirs.size() || o < ours.size()) {
@@ -60,15 +61,15 @@ final class RecordComparison {
         }
     }
 
-    private Optional<Difference> pair(RecordBatch source, RecordBatch copy) {
+    private Optional<CopyDifference> pair(RecordBatch source, RecordBatch copy) {
         if (source.bytes().equals(copy.bytes())) {
             doubts.settle(copy, span);
             return Optional.empty();
         }
-        return Mismatches.ofBatches(span.place(), source, copy).or(() -> pairRecords(source, copy));
+        return RecordMismatches.ofBatches(span.place(), source, copy).or(() -> pairRecords(source, copy));
     }
 
-    private Optional<Difference> pairRecords(RecordBatch source, RecordBatch copy) {
+    private Optional<CopyDifference> pairRecords(RecordBatch source, RecordBatch copy) {
         try (var theirs = source.cursor();
                 var ours = copy.cursor()) {
             long theirOffset = next(theirs);
@@ -81,7 +82,7 @@ final class RecordComparison {
                     raise(ours);
                     ourOffset = next(ours);
                 } else {
-                    var difference = Mismatches.ofRecords(span.place(), theirs.record(), ours.record());
+                    var difference = RecordMismatches.ofRecords(span.place(), theirs.record(), ours.record());
                     if (difference.isPresent()) {
                         return difference;
                     }

@@ -12,30 +12,30 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.RequestPortions;
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.broker.tool.mirror.FenceNotes;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 
 /** Lets the ACLs here follow those of the source. */
 final class AclSync {
     private static final int ACLS_AT_ONCE = 1_000;
-    private static final Acl ALL = Acl.allOn(ResourcePattern.ANY);
+    private static final AclBinding ALL = AclBinding.allOn(ResourcePattern.ANY);
 
-    private final Migration migration;
+    private final MirrorClusters migration;
     private final SyncReport report;
     private final AclAdmin here;
 
-    AclSync(Migration migration, SyncReport report) {
+    AclSync(MirrorClusters migration, SyncReport report) {
         this.migration = migration;
         this.report = report;
         here = new AclAdmin(migration.target());
@@ -62,14 +62,14 @@ final class AclSync {
         if (wanted.removeIf(AclSync::isUnknown)) {
             report.warnings().add("Some ACLs of the source are of a kind that is unknown here, and are left out.");
         }
-        var imports = new Imports("acls", notes);
+        var imports = new ImportedEntries("acls", notes);
         ofTarget(wanted.size()).ifPresent(present -> {
             keepClusterOpen(wanted, present, source.user());
             create(wanted.stream().filter(acl -> !present.contains(acl)).toList(), imports);
             var gone = present.stream()
                     .filter(acl -> !wanted.contains(acl) && applies(acl, follows) && imports.contains(identity(acl)))
                     .collect(Collectors.toCollection(LinkedHashSet::new));
-            inOrder(gone, Permission.ALLOW, here::delete);
+            inOrder(gone, AclPermission.ALLOW, here::delete);
             imports.retain(Stream.concat(wanted.stream(), present.stream().filter(acl -> !gone.contains(acl)))
                     .map(AclSync::identity));
             imports.save(migration);
@@ -81,7 +81,7 @@ final class AclSync {
         return !enforcesAcls(target, acls -> true) && enforcesAcls(source, acls -> !acls.isEmpty());
     }
 
-    private static boolean enforcesAcls(Client cluster, Predicate<List<Acl>> count) {
+    private static boolean enforcesAcls(Client cluster, Predicate<List<AclBinding>> count) {
         try {
             return count.test(new AclAdmin(cluster).list(ALL));
         } catch (ApiException e) {
@@ -93,7 +93,7 @@ final class AclSync {
         }
     }
 
-    private Optional<List<Acl>> ofSource(Client source) {
+    private Optional<List<AclBinding>> ofSource(Client source) {
         try {
             return Optional.of(new AclAdmin(source).list(ALL));
         } catch (ApiException e) {
@@ -107,7 +107,7 @@ final class AclSync {
         }
     }
 
-    private Optional<Set<Acl>> ofTarget(int wanted) {
+    private Optional<Set<AclBinding>> ofTarget(int wanted) {
         try {
             return Optional.of(new LinkedHashSet<>(here.list(ALL)));
         } catch (ApiException e) {
@@ -116,7 +116,7 @@ final class AclSync {
             }
             if (wanted > 0) {
                 report.warnings()
-                        .add("The source has " + Words.count(wanted, "ACL")
+                        .add("The source has " + SyncPhrases.count(wanted, "ACL")
                                 + ", but this cluster enforces none, so every"
                                 + " client here can read the copy. Set authorizer.class.name, and sync again.");
             }
@@ -128,7 +128,7 @@ final class AclSync {
      * Where allow.everyone.if.no.acl.found is set, the first ACL on the cluster locks out everybody else, including
      * our own brokers and this command. No request tells that setting, so a sync never makes the first one.
      */
-    private void keepClusterOpen(Set<Acl> wanted, Set<Acl> present, Optional<String> own) {
+    private void keepClusterOpen(Set<AclBinding> wanted, Set<AclBinding> present, Optional<String> own) {
         if (present.stream().anyMatch(AclSync::isOnCluster)) {
             return;
         }
@@ -139,27 +139,28 @@ final class AclSync {
         });
         var waiting = wanted.stream()
                 .filter(AclSync::isOnCluster)
-                .sorted(Acl.ORDER)
+                .sorted(AclBinding.ORDER)
                 .map(acl -> acl.permission() + " " + acl.operation() + " for " + acl.principal())
                 .distinct()
                 .toList();
         if (wanted.removeIf(AclSync::isOnCluster)) {
             report.warnings()
-                    .add("The source's ACLs on the resource \"cluster\" are not copied yet: " + Words.some(waiting)
+                    .add("The source's ACLs on the resource \"cluster\" are not copied yet: "
+                            + SyncPhrases.some(waiting)
                             + ". There is no such ACL here, and the first one can lock out all whom it does not name,"
                             + " except super users. Give your administrators and brokers their permissions first, as in"
                             + " \"barnabas acl allow USER all cluster\". The next sync then copies these.");
         }
     }
 
-    private void create(List<Acl> missing, Imports imports) {
+    private void create(List<AclBinding> missing, ImportedEntries imports) {
         missing.forEach(acl -> imports.add(identity(acl)));
         imports.save(migration);
-        inOrder(missing, Permission.DENY, here::create);
+        inOrder(missing, AclPermission.DENY, here::create);
     }
 
     /** Nobody may have more rights in between than before or after. */
-    private void inOrder(Collection<Acl> acls, Permission first, Consumer<List<Acl>> change) {
+    private void inOrder(Collection<AclBinding> acls, AclPermission first, Consumer<List<AclBinding>> change) {
         var parts = acls.stream().collect(Collectors.partitioningBy(acl -> acl.permission() == first));
         for (var part : List.of(parts.get(true), parts.get(false))) {
             for (var some : RequestPortions.of(part, ACLS_AT_ONCE)) {
@@ -169,26 +170,26 @@ final class AclSync {
         }
     }
 
-    private static boolean applies(Acl acl, Predicate<String> follows) {
+    private static boolean applies(AclBinding acl, Predicate<String> follows) {
         var resource = acl.resource();
-        return resource.type() != ResourceType.TOPIC
+        return resource.type() != AclResourceType.TOPIC
                 || resource.patternType() != PatternType.LITERAL
-                || resource.name().equals(Acl.WILDCARD)
+                || resource.name().equals(AclBinding.WILDCARD)
                 || follows.test(resource.name());
     }
 
-    private static boolean isOnCluster(Acl acl) {
-        return acl.resource().type() == ResourceType.CLUSTER;
+    private static boolean isOnCluster(AclBinding acl) {
+        return acl.resource().type() == AclResourceType.CLUSTER;
     }
 
-    private static boolean isUnknown(Acl acl) {
-        return acl.resource().type() == ResourceType.UNKNOWN
+    private static boolean isUnknown(AclBinding acl) {
+        return acl.resource().type() == AclResourceType.UNKNOWN
                 || acl.resource().patternType() == PatternType.UNKNOWN
-                || acl.operation() == Operation.UNKNOWN
-                || acl.permission() == Permission.UNKNOWN;
+                || acl.operation() == AclOperation.UNKNOWN
+                || acl.permission() == AclPermission.UNKNOWN;
     }
 
-    private static List<?> identity(Acl acl) {
+    private static List<?> identity(AclBinding acl) {
         var resource = acl.resource();
         return List.of(
                 resource.type().code(),

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.RequestPortions;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
@@ -16,10 +16,10 @@ import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 final class ConfigSync {
     private static final int TOPICS_AT_ONCE = 200;
 
-    private final Migration migration;
+    private final MirrorClusters migration;
     private final SyncReport report;
 
-    ConfigSync(Migration migration, SyncReport report) {
+    ConfigSync(MirrorClusters migration, SyncReport report) {
         this.migration = migration;
         this.report = report;
     }
@@ -45,10 +45,10 @@ final class ConfigSync {
         }
         if (!changes.isEmpty()) {
             // The configs of a successor with the same name could compact away the only records that are left.
-            var originals = new SourceTopics(source.metadata(List.copyOf(changes.keySet())));
+            var originals = new SourceTopicListing(source.metadata(List.copyOf(changes.keySet())));
             var now = migration.state();
             copies.stream()
-                    .filter(copy -> !originals.hasOriginalOf(copy) || !Sync.isStillCopying(now, copy))
+                    .filter(copy -> !originals.hasOriginalOf(copy) || !MirrorSync.isStillCopying(now, copy))
                     .forEach(copy -> changes.remove(copy.name()));
             RequestPortions.of(changes.keySet(), TOPICS_AT_ONCE).forEach(some -> alter(some, changes));
         }
@@ -59,14 +59,16 @@ final class ConfigSync {
             List<DescribeConfigsResourceResult> theirs,
             List<DescribeConfigsResourceResult> ours,
             Map<String, String> defaults) {
-        var needed = TopicConfigs.ofCopy(theirs, defaults).configs();
-        var effective = TopicConfigs.translate(theirs, Map.of()).configs();
+        var needed = TopicConfigTranslator.ofCopy(theirs, defaults).configs();
+        var effective = TopicConfigTranslator.translate(theirs, Map.of()).configs();
         Map<String, String> set = new TreeMap<>();
-        ours.stream().filter(TopicConfigs::isSetByTopic).forEach(config -> set.put(config.name(), config.value()));
+        ours.stream()
+                .filter(TopicConfigTranslator::isSetByTopic)
+                .forEach(config -> set.put(config.name(), config.value()));
         Map<String, String> differences = new TreeMap<>();
         effective.forEach((key, value) -> {
             boolean isRight = set.containsKey(key)
-                    ? TopicConfigs.canonical(key, set.get(key)).equals(Optional.of(value))
+                    ? TopicConfigTranslator.canonical(key, set.get(key)).equals(Optional.of(value))
                     : !needed.containsKey(key);
             if (!isRight) {
                 differences.put(key, needed.get(key));
@@ -86,6 +88,7 @@ final class ConfigSync {
     }
 
     private void failed(String topic, short error, String message) {
-        report.problems().add("The configs of " + topic + " cannot follow the source: " + Words.reason(error, message));
+        report.problems()
+                .add("The configs of " + topic + " cannot follow the source: " + SyncPhrases.reason(error, message));
     }
 }

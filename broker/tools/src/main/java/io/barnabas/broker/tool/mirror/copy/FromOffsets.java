@@ -63,7 +63,7 @@ public final class FromOffsets {
                 .toList();
         for (var topic : named) {
             if (!topics.contains(topic)) {
-                throw Words.refusal(
+                throw SyncPhrases.refusal(
                         "--from-offset names " + topic + ", which this command does not begin to copy. For a topic"
                                 + " that has a copy, give it to \"barnabas mirror recopy\".");
             }
@@ -72,10 +72,11 @@ public final class FromOffsets {
         var ends = source.partitions().bounds(named, LogBound.HIGH_WATERMARK);
         new TreeMap<>(offsets).forEach((place, offset) -> {
             if (!starts.containsKey(place)) {
-                throw Words.refusal("--from-offset names the partition " + place + ", which the source does not have.");
+                throw SyncPhrases.refusal(
+                        "--from-offset names the partition " + place + ", which the source does not have.");
             } else if (offset > ends.get(place)) {
-                throw Words.refusal("The copy of " + place + " cannot begin at " + offset + ": the source ends at "
-                        + ends.get(place) + ".");
+                throw SyncPhrases.refusal("The copy of " + place + " cannot begin at " + offset
+                        + ": the source ends at " + ends.get(place) + ".");
             } else if (offset > starts.get(place)) {
                 report.warnings()
                         .add("The offsets " + starts.get(place) + " to " + (offset - 1) + " of " + place

@@ -3,7 +3,7 @@ package io.barnabas.broker.tool.mirror.copy;
 import java.util.Optional;
 
 import io.barnabas.broker.client.MirrorAlteration;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.protocol.metadata.MirrorNoteRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
@@ -15,7 +15,7 @@ public final class LastSync {
 
     private LastSync() {}
 
-    static void record(Migration migration, int heldBackGroups) {
+    static void record(MirrorClusters migration, int heldBackGroups) {
         migration.alter(
                 new MirrorAlteration(MirrorAction.SYNCED).note(HELD_BACK_NOTE, Integer.toString(heldBackGroups)));
     }
@@ -32,7 +32,7 @@ public final class LastSync {
     public static Optional<String> heldBack(MirrorState state) {
         return Optional.of(heldBackGroups(state))
                 .filter(groups -> groups > 0)
-                .map(groups -> "The last sync held back the offsets of " + Words.count(groups, "group")
+                .map(groups -> "The last sync held back the offsets of " + SyncPhrases.count(groups, "group")
                         + ". After a forced cut-over, such a group may repeat or skip records.");
     }
 }

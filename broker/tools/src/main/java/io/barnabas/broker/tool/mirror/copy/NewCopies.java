@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.client.RequestPortions;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
@@ -63,21 +63,21 @@ final class NewCopies {
                 continue;
             }
             var change = of(topic).replicationFactor((short) replicas.orElseGet(() -> replicas(topic, here)));
-            var translation = TopicConfigs.ofCopy(described.configs(), defaults);
+            var translation = TopicConfigTranslator.ofCopy(described.configs(), defaults);
             translation.configs().forEach((key, value) -> change.configs()
                     .add(new MirrorTopicConfig().name(key).value(value)));
             translation.leftOut().forEach((key, why) -> remark(topic, "The config " + key + " is left out: " + why));
             translation.adapted().forEach((key, how) -> remark(topic, "The config " + key + " " + how));
             changes.put(topic.name(), change);
         }
-        remarks.forEach((remark, names) -> report.warnings().add(remark + " (" + Words.some(names) + ")."));
+        remarks.forEach((remark, names) -> report.warnings().add(remark + " (" + SyncPhrases.some(names) + ")."));
     }
 
     static String unreadable(DescribeConfigsResult described) {
         return "The configs of " + described.resourceName() + " cannot be read at the source: "
                 + (described.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()
                         ? "its user needs the permission DESCRIBE_CONFIGS on the topic."
-                        : Words.reason(described.errorCode(), described.errorMessage()));
+                        : SyncPhrases.reason(described.errorCode(), described.errorMessage()));
     }
 
     static MirrorTopicChange of(MetadataResponseTopic topic) {
@@ -107,7 +107,7 @@ final class NewCopies {
         if (there > here.brokerCount()) {
             remark(
                     topic,
-                    "With " + Words.count(here.brokerCount(), "broker")
+                    "With " + SyncPhrases.count(here.brokerCount(), "broker")
                             + ", there are fewer replicas here than at the source");
         }
         return Math.min(here.brokerCount(), Math.max(there, here.defaultReplicas()));
@@ -135,7 +135,7 @@ final class NewCopies {
     }
 
     /** Creates the copies. One that the controller refuses is a problem of the report, and hinders no other. */
-    void add(Migration migration) {
+    void add(MirrorClusters migration) {
         for (var change : send(migration, MirrorAction.ADD_TOPICS, changes.values(), report)) {
             report.count(Copied.TOPICS, 1);
             report.count(Copied.PARTITIONS, change.partitionCount());
@@ -144,7 +144,7 @@ final class NewCopies {
 
     /** Returns the changes that were made. */
     static List<MirrorTopicChange> send(
-            Migration migration, MirrorAction action, Collection<MirrorTopicChange> changes, SyncReport report) {
+            MirrorClusters migration, MirrorAction action, Collection<MirrorTopicChange> changes, SyncReport report) {
         List<MirrorTopicChange> made = new ArrayList<>();
         for (var some : RequestPortions.of(changes, RECORDS_AT_ONCE, NewCopies::records)) {
             try {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.PendingOffsets;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ErrorCode;
@@ -27,13 +27,13 @@ final class OffsetSync {
     /** Clients take this for "no offset". Unlike OffsetDelete, a commit is refused if its turn has passed. */
     private static final CommittedPosition NONE = new CommittedPosition(-1, -1, "");
 
-    private final Migration migration;
+    private final MirrorClusters migration;
     private final SyncReport report;
     private final long turn;
     private final SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> changes = new TreeMap<>();
 
     /** The turn must have been read before this is called, so that no older offsets go out under a newer one. */
-    OffsetSync(Migration migration, SyncReport report, long turn) {
+    OffsetSync(MirrorClusters migration, SyncReport report, long turn) {
         this.migration = migration;
         this.report = report;
         this.turn = turn;
@@ -50,7 +50,8 @@ final class OffsetSync {
             return;
         }
         var names = copies.stream().map(MirrorTopic::name).collect(Collectors.toCollection(TreeSet::new));
-        var offsets = new GroupOffsets(migration, names, isLast ? PendingOffsets.WAIT : PendingOffsets.LEAVE_OUT);
+        var offsets =
+                new GroupOffsetsSnapshot(migration, names, isLast ? PendingOffsets.WAIT : PendingOffsets.LEAVE_OUT);
         if (!isLast) {
             report.warnings().addAll(offsets.blindSpots());
         }
@@ -64,7 +65,7 @@ final class OffsetSync {
         commit();
     }
 
-    private void plan(String group, GroupOffsets offsets, boolean isLast) {
+    private void plan(String group, GroupOffsetsSnapshot offsets, boolean isLast) {
         var here = offsets.here(group);
         var wanted = new TreeMap<>(offsets.there(group));
         if (isLast) {
@@ -88,10 +89,10 @@ final class OffsetSync {
 
     /** The offsets on a successor with the same name mean other records. */
     private void keepToOriginals(Client source, List<MirrorTopic> copies, MirrorState state) {
-        var originals = new SourceTopics(
+        var originals = new SourceTopicListing(
                 source.metadata(copies.stream().map(MirrorTopic::name).toList()));
         var intact = copies.stream()
-                .filter(copy -> originals.hasOriginalOf(copy) && Sync.isStillCopying(state, copy))
+                .filter(copy -> originals.hasOriginalOf(copy) && MirrorSync.isStillCopying(state, copy))
                 .map(MirrorTopic::name)
                 .collect(Collectors.toSet());
         changes.values().forEach(offsets -> offsets.keySet().removeIf(place -> !intact.contains(place.topic())));
@@ -119,7 +120,8 @@ final class OffsetSync {
                 var first = ahead.get(0);
                 report.holdBack(
                         group,
-                        "The group " + group + " is ahead of the copy in " + Words.count(ahead.size(), "partition")
+                        "The group " + group + " is ahead of the copy in "
+                                + SyncPhrases.count(ahead.size(), "partition")
                                 + ", where its offsets wait: " + first + " has the offset "
                                 + offsets.get(first).offset()
                                 + (end(state, first) < 0
@@ -154,7 +156,7 @@ final class OffsetSync {
             }
         });
         failed.forEach((error, groups) -> report.problems()
-                .add("The offsets of " + Words.some(groups) + " are not copied: " + error.message()
+                .add("The offsets of " + SyncPhrases.some(groups) + " are not copied: " + error.message()
                         + (error == ErrorCode.COORDINATOR_NOT_AVAILABLE
                                 ? " Groups need as many brokers as offsets.topic.replication.factor says."
                                 : "")));

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.client.BulkQuotaAdmin;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.RequestPortions;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
@@ -42,16 +42,16 @@ final class QuotaSync {
         }
     }
 
-    private final Migration migration;
+    private final MirrorClusters migration;
     private final SyncReport report;
 
-    QuotaSync(Migration migration, SyncReport report) {
+    QuotaSync(MirrorClusters migration, SyncReport report) {
         this.migration = migration;
         this.report = report;
     }
 
     void run(MirrorState state) {
-        var imports = new Imports("quotas", state.notes());
+        var imports = new ImportedEntries("quotas", state.notes());
         var listed = ofSource();
         if (listed.isEmpty() || (listed.get().isEmpty() && imports.isEmpty())) {
             return;
@@ -115,7 +115,7 @@ final class QuotaSync {
                     boolean isUnknown = result.errorCode() == ErrorCode.INVALID_REQUEST.code();
                     (isUnknown ? report.warnings() : report.problems())
                             .add("The quota " + new Quota(entity, asked.get(0)) + " is not copied: "
-                                    + Words.reason(result.errorCode(), result.errorMessage()));
+                                    + SyncPhrases.reason(result.errorCode(), result.errorMessage()));
                 }
             });
         }

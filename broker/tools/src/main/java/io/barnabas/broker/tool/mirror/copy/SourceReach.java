@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.client.RetryWindow;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 
 /** Finds out whether all our brokers reach the source. They may have another network and other files than a command. */
 final class SourceReach {
@@ -17,7 +17,7 @@ final class SourceReach {
     private SourceReach() {}
 
     /** Waits for the brokers, and returns why they fail; empty if none does. */
-    static Optional<String> problem(Migration migration) {
+    static Optional<String> problem(MirrorClusters migration) {
         var clock = migration.clock();
         var attempts = new RetryWindow(clock, RetryWindow.USUAL_MS);
         long graceEndMs = clock.nowMs() + GRACE_MS;
@@ -47,7 +47,7 @@ final class SourceReach {
                         .collect(Collectors.groupingBy(failing::get, LinkedHashMap::new, Collectors.toList()))
                         .entrySet()
                         .stream()
-                        .map(same -> "Broker " + Words.some(same.getValue()) + " does not reach the source: "
+                        .map(same -> "Broker " + SyncPhrases.some(same.getValue()) + " does not reach the source: "
                                 + same.getKey() + (same.getKey().endsWith(".") ? "" : "."))
                         .collect(Collectors.joining(" ")));
             }

@@ -23,7 +23,7 @@ public record StartOptions(
         OptionalLong rate,
         OptionalInt replicas,
         Map<TopicPartition, Long> fromOffsets,
-        Passwords passwords,
+        ScramPasswordFile passwords,
         boolean withoutAcls) {
     /** All topics of a source without security. */
     public static StartOptions of(String servers) {
@@ -34,7 +34,7 @@ public record StartOptions(
                 OptionalLong.empty(),
                 OptionalInt.empty(),
                 Map.of(),
-                Passwords.NONE,
+                ScramPasswordFile.NONE,
                 false);
     }
 

@@ -70,7 +70,7 @@ final class StatusReport {
     String summary() {
         var states = topics.stream()
                 .collect(Collectors.groupingBy(TopicProgress::stateName, TreeMap::new, Collectors.counting()));
-        var line = Words.count(topics.size(), "topic") + (topics.isEmpty() ? "" : ": ")
+        var line = SyncPhrases.count(topics.size(), "topic") + (topics.isEmpty() ? "" : ": ")
                 + states.keySet().stream()
                         .map(name -> states.get(name) + " " + name)
                         .collect(Collectors.joining(", ")) + ".";
@@ -82,12 +82,12 @@ final class StatusReport {
             return line
                     + (lagSeconds() == null || lagSeconds() == 0
                             ? " The copy has caught up."
-                            : " The copy had caught up " + Words.duration(lagSeconds()) + " ago.");
+                            : " The copy had caught up " + SyncPhrases.duration(lagSeconds()) + " ago.");
         }
-        return line + " Lag: " + Words.count(lagRecords(), "record")
-                + (lagSeconds() == null ? "" : ", " + Words.duration(lagSeconds()))
+        return line + " Lag: " + SyncPhrases.count(lagRecords(), "record")
+                + (lagSeconds() == null ? "" : ", " + SyncPhrases.duration(lagSeconds()))
                 + ". Rate: " + new Size(bytesPerSecond()) + "/s. Time left: "
-                + (secondsLeft() == null ? "not known" : Words.duration(secondsLeft())) + ".";
+                + (secondsLeft() == null ? "not known" : SyncPhrases.duration(secondsLeft())) + ".";
     }
 
     /** A sentence for each thing that the operator should know. */
@@ -105,7 +105,7 @@ final class StatusReport {
             progress.waiting().forEach(why -> waiting.computeIfAbsent(why, text -> new ArrayList<>())
                     .add(progress.topic().name()));
         }
-        waiting.forEach((why, names) -> remarks.add("The copy of " + Words.some(names) + " waits: " + why));
+        waiting.forEach((why, names) -> remarks.add("The copy of " + SyncPhrases.some(names) + " waits: " + why));
         LastSync.heldBack(state).ifPresent(remarks::add);
         return remarks;
     }
@@ -117,19 +117,19 @@ final class StatusReport {
             remarks.add(topic.name() + " has stopped, and keeps its records: " + topic.reason());
         }
         if (progress.lateRecords() > 0) {
-            remarks.add(topic.name() + " has got " + Words.count(progress.lateRecords(), "record")
+            remarks.add(topic.name() + " has got " + SyncPhrases.count(progress.lateRecords(), "record")
                     + " at the source after it moved."
                     + " They are not here. Find the producer that still writes there.");
         }
         if (progress.skippedRecords() > 0) {
-            remarks.add(topic.name() + " lacks " + Words.count(progress.skippedRecords(), "record")
+            remarks.add(topic.name() + " lacks " + SyncPhrases.count(progress.skippedRecords(), "record")
                     + " that the source deleted before they were copied.");
         }
         if (progress.withoutLeader() > 0) {
-            remarks.add(topic.name() + " has " + Words.count(progress.withoutLeader(), "partition")
+            remarks.add(topic.name() + " has " + SyncPhrases.count(progress.withoutLeader(), "partition")
                     + " without a leader here.");
         }
-        if (topic.fence() != MirrorFence.NONE.code() && Sync.isMirrored(topic)) {
+        if (topic.fence() != MirrorFence.NONE.code() && MirrorSync.isMirrored(topic)) {
             remarks.add(topic.name()
                     + " is write-blocked at the source, and has not moved. Unless a cut-over runs, repeat it,"
                     + " or run \"barnabas mirror cancel\".");
@@ -160,7 +160,7 @@ final class StatusReport {
         lines.add("Last sync: "
                 + (mirror.lastSyncMs() < 0
                         ? "none."
-                        : Words.duration(Math.max(0, nowMs - mirror.lastSyncMs()) / 1_000) + " ago."));
+                        : SyncPhrases.duration(Math.max(0, nowMs - mirror.lastSyncMs()) / 1_000) + " ago."));
         if (!topics.isEmpty()) {
             lines.add("");
             lines.addAll(table().lines());

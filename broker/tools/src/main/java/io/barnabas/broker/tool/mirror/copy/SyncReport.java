@@ -80,7 +80,7 @@ public final class SyncReport {
     String summary() {
         return counts.entrySet().stream()
                 .filter(count -> count.getValue() > 0)
-                .map(count -> Words.count(count.getValue(), count.getKey().noun))
+                .map(count -> SyncPhrases.count(count.getValue(), count.getKey().noun))
                 .reduce((one, other) -> one + ", " + other)
                 .map(list -> "Synced " + list + ".")
                 .orElse("The sync has changed nothing.");
@@ -98,7 +98,7 @@ public final class SyncReport {
     /** Fails if something should have been copied and was not. */
     void check() {
         if (!problems.isEmpty()) {
-            throw Words.refusal("The sync is incomplete, with " + Words.count(problems.size(), "problem")
+            throw SyncPhrases.refusal("The sync is incomplete, with " + SyncPhrases.count(problems.size(), "problem")
                     + ". The brokers go on copying, and \"barnabas mirror sync\" tries again.");
         }
     }

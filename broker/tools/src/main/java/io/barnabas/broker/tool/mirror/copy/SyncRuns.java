@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.tool.mirror.CommandOutput;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -17,14 +17,14 @@ public final class SyncRuns {
     private static final long INTERVAL_MS = 5_000;
     private static final int MOST_HELD_BACK = 10;
 
-    private final Migration migration;
-    private final Sync sync;
+    private final MirrorClusters migration;
+    private final MirrorSync sync;
     /** What the last run has said. A watch that runs for days says each thing only when it begins. */
     private Set<String> said = Set.of();
 
-    public SyncRuns(Migration migration, Passwords passwords) {
+    public SyncRuns(MirrorClusters migration, ScramPasswordFile passwords) {
         this.migration = migration;
-        sync = new Sync(migration, passwords);
+        sync = new MirrorSync(migration, passwords);
     }
 
     public void once(TopicChoice choice) {
@@ -36,7 +36,7 @@ public final class SyncRuns {
 
     /** Goes on until the mirror is finished or the user interrupts. After its first look, it outlasts all errors. */
     public void watch(TopicChoice choice) {
-        Migration.existing(migration.state());
+        MirrorClusters.existing(migration.state());
         reachSource();
         var output = new TimedOutput(migration.output(), migration.clock());
         output.say("Syncing every " + INTERVAL_MS / 1_000 + " s. Only changes and problems are shown.");
@@ -80,7 +80,7 @@ public final class SyncRuns {
     }
 
     /** Prints the sentences of a report that are new, and returns all. */
-    static Set<String> tell(Output output, SyncReport report, Set<String> old) {
+    static Set<String> tell(CommandOutput output, SyncReport report, Set<String> old) {
         Set<String> all = new HashSet<>();
         Stream.concat(report.warnings().stream(), report.problems().stream())
                 .filter(sentence -> all.add(sentence) && !old.contains(sentence))
@@ -92,7 +92,7 @@ public final class SyncRuns {
                 .toList();
         held.stream().limit(MOST_HELD_BACK).forEach(output::say);
         if (held.size() > MOST_HELD_BACK) {
-            output.say("The offsets of " + Words.count(held.size() - MOST_HELD_BACK, "more group")
+            output.say("The offsets of " + SyncPhrases.count(held.size() - MOST_HELD_BACK, "more group")
                     + " wait; --json lists all.");
         }
         return all;

@@ -85,7 +85,7 @@ final class TargetSettings {
                 .filter(config -> config != null && config.value() != null)
                 .sorted(Comparator.comparing(ConfigAdmin::isDefault))
                 .findFirst()
-                .flatMap(config ->
-                        TopicConfigs.canonical(key, ConfigSynonyms.toTopicUnit(config.name(), config.value())));
+                .flatMap(config -> TopicConfigTranslator.canonical(
+                        key, ConfigSynonyms.toTopicUnit(config.name(), config.value())));
     }
 }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 import io.barnabas.broker.client.ClientClock;
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.tool.mirror.CommandOutput;
 
 /** Puts the time in front of each sentence, for a log that is read days later. */
-record TimedOutput(Output plain, ClientClock clock) implements Output {
+record TimedOutput(CommandOutput plain, ClientClock clock) implements CommandOutput {
     @Override
     public void say(String sentence) {
         plain.say(timed(sentence));

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.UserAdmin;
-import io.barnabas.broker.client.security.Scram;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
 import io.barnabas.protocol.ApiException;
@@ -20,15 +20,15 @@ import io.barnabas.protocol.ErrorCode;
  * administrator of this cluster may have the same name as one of the source.
  */
 final class UserSync {
-    private final Migration migration;
+    private final MirrorClusters migration;
     private final SyncReport report;
 
-    UserSync(Migration migration, SyncReport report) {
+    UserSync(MirrorClusters migration, SyncReport report) {
         this.migration = migration;
         this.report = report;
     }
 
-    void run(MirrorState state, Passwords passwords) {
+    void run(MirrorState state, ScramPasswordFile passwords) {
         var source = migration.source();
         var listed = ofSource(source);
         if (listed.isEmpty()) {
@@ -38,16 +38,19 @@ final class UserSync {
         var strangers = passwords.lines(user -> !theirs.containsKey(user));
         if (!strangers.isEmpty()) {
             report.warnings()
-                    .add("The source does not have the users of these lines of the passwords: " + Words.some(strangers)
-                            + ".");
+                    .add("The source does not have the users of these lines of the passwords: "
+                            + SyncPhrases.some(strangers) + ".");
         }
         if (!theirs.isEmpty()) {
-            copy(theirs, new Imports("users", state.notes()), passwords, source.user());
+            copy(theirs, new ImportedEntries("users", state.notes()), passwords, source.user());
         }
     }
 
     private void copy(
-            Map<String, Map<Scram, Integer>> theirs, Imports imports, Passwords passwords, Optional<String> own) {
+            Map<String, Map<ScramAlgorithm, Integer>> theirs,
+            ImportedEntries imports,
+            ScramPasswordFile passwords,
+            Optional<String> own) {
         var ours = new UserAdmin(migration.target()).all();
         List<String> missing = new ArrayList<>();
         List<String> kept = new ArrayList<>();
@@ -76,7 +79,8 @@ final class UserSync {
             report.count(Copied.USERS, 1);
         }
         if (!kept.isEmpty()) {
-            report.warnings().add("These users were here before, and keep their passwords: " + Words.some(kept) + ".");
+            report.warnings()
+                    .add("These users were here before, and keep their passwords: " + SyncPhrases.some(kept) + ".");
         }
         if (own.isPresent() && missing.remove(own.get())) {
             report.skipForOwnUser(own.get(), "its password");
@@ -84,12 +88,12 @@ final class UserSync {
         if (!missing.isEmpty()) {
             report.warnings()
                     .add("These SCRAM users cannot log in here, because the source tells no passwords: "
-                            + Words.some(missing)
+                            + SyncPhrases.some(missing)
                             + ". Give --passwords to \"barnabas mirror sync\", or use \"barnabas user add\".");
         }
     }
 
-    private Optional<Map<String, Map<Scram, Integer>>> ofSource(Client source) {
+    private Optional<Map<String, Map<ScramAlgorithm, Integer>>> ofSource(Client source) {
         try {
             var users = new TreeMap<>(new UserAdmin(source).all());
             users.values().removeIf(Map::isEmpty);
@@ -107,8 +111,9 @@ final class UserSync {
         }
     }
 
-    private void create(String user, Scram mechanism, int theirIterations, String password) {
-        int iterations = Math.max(Scram.MIN_ITERATIONS, Math.min(Scram.MAX_ITERATIONS, theirIterations));
+    private void create(String user, ScramAlgorithm mechanism, int theirIterations, String password) {
+        int iterations =
+                Math.max(ScramAlgorithm.MIN_ITERATIONS, Math.min(ScramAlgorithm.MAX_ITERATIONS, theirIterations));
         new UserAdmin(migration.target()).alter(new UserAdmin.Changes(user).set(mechanism, password, iterations));
     }
 }

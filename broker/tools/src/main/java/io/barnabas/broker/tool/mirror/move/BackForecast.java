@@ -8,15 +8,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.client.access.Acl;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.ResourceType;
-import io.barnabas.broker.client.acl.Host;
-import io.barnabas.broker.client.acl.Rule;
-import io.barnabas.broker.client.acl.Rules;
 import io.barnabas.broker.tool.mirror.FenceNotes;
-import io.barnabas.broker.tool.mirror.Rights;
+import io.barnabas.broker.tool.mirror.ReportedOperations;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.AclRules;
+import io.barnabas.protocol.acl.ClientHost;
+import io.barnabas.protocol.acl.PatternType;
 
 /**
  * What we may do with a topic at the source once our fence is gone. No request tells a client its principal. So each
@@ -26,28 +25,28 @@ final class BackForecast {
     /** Stands for the users that no ACL names. */
     private static final String ANY_OTHER = "User:*";
 
-    private static final Host ANY_HOST = new Host(InetAddress.getLoopbackAddress());
-    private static final List<Operation> ON_TOPICS = List.of(
-            Operation.READ,
-            Operation.WRITE,
-            Operation.CREATE,
-            Operation.DELETE,
-            Operation.ALTER,
-            Operation.DESCRIBE,
-            Operation.DESCRIBE_CONFIGS,
-            Operation.ALTER_CONFIGS);
+    private static final ClientHost ANY_HOST = new ClientHost(InetAddress.getLoopbackAddress());
+    private static final List<AclOperation> ON_TOPICS = List.of(
+            AclOperation.READ,
+            AclOperation.WRITE,
+            AclOperation.CREATE,
+            AclOperation.DELETE,
+            AclOperation.ALTER,
+            AclOperation.DESCRIBE,
+            AclOperation.DESCRIBE_CONFIGS,
+            AclOperation.ALTER_CONFIGS);
 
     private final String topic;
-    private final Rights rightsNow;
-    private final List<Acl> acls;
-    private final List<Acl> fence;
+    private final ReportedOperations rightsNow;
+    private final List<AclBinding> acls;
+    private final List<AclBinding> fence;
 
     /**
      * @param rightsNow the topic's authorized operations
      * @param all the source's ACLs of topics; empty if we may not see them
      * @param fence the ACLs that lifting removes
      */
-    BackForecast(String topic, Rights rightsNow, Collection<Acl> all, List<Acl> fence) {
+    BackForecast(String topic, ReportedOperations rightsNow, Collection<AclBinding> all, List<AclBinding> fence) {
         this.topic = topic;
         this.rightsNow = rightsNow;
         this.acls = all.stream()
@@ -57,13 +56,13 @@ final class BackForecast {
     }
 
     /** Empty if there is no telling. */
-    Optional<Boolean> allows(Operation operation) {
+    Optional<Boolean> allows(AclOperation operation) {
         if (!rightsNow.areTold()) {
             return Optional.empty();
         }
         boolean opens = fence.contains(FenceNotes.allow(topic));
-        boolean isSuperUser = acls.contains(FenceNotes.deny(topic)) && rightsNow.has(Operation.WRITE);
-        if (fence.isEmpty() || isSuperUser || (!opens && operation != Operation.WRITE)) {
+        boolean isSuperUser = acls.contains(FenceNotes.deny(topic)) && rightsNow.has(AclOperation.WRITE);
+        if (fence.isEmpty() || isSuperUser || (!opens && operation != AclOperation.WRITE)) {
             return Optional.of(rightsNow.has(operation));
         }
         if (acls.isEmpty() || !acls.stream().allMatch(BackForecast::isPlain)) {
@@ -71,7 +70,7 @@ final class BackForecast {
         }
         var now = rules(acls.stream(), opens);
         var later = rules(acls.stream().filter(acl -> !fence.contains(acl)), opens);
-        var answers = Stream.concat(Stream.of(ANY_OTHER), acls.stream().map(Acl::principal))
+        var answers = Stream.concat(Stream.of(ANY_OTHER), acls.stream().map(AclBinding::principal))
                 .filter(user -> ON_TOPICS.stream().allMatch(any -> allows(now, user, any) == rightsNow.has(any)))
                 .map(user -> allows(later, user, operation))
                 .collect(Collectors.toSet());
@@ -79,19 +78,19 @@ final class BackForecast {
     }
 
     /** We know neither the address at which the source sees us, nor the groups that its authorizer puts us in. */
-    private static boolean isPlain(Acl acl) {
-        return acl.host().equals(Acl.WILDCARD) && acl.principal().startsWith("User:");
+    private static boolean isPlain(AclBinding acl) {
+        return acl.host().equals(AclBinding.WILDCARD) && acl.principal().startsWith("User:");
     }
 
-    private boolean allows(Rules rules, String user, Operation operation) {
-        return rules.decide(user, ANY_HOST, operation.code(), ResourceType.TOPIC.code(), topic)
+    private boolean allows(AclRules rules, String user, AclOperation operation) {
+        return rules.decide(user, ANY_HOST, operation.code(), AclResourceType.TOPIC.code(), topic)
                 .allows();
     }
 
-    private Rules rules(Stream<Acl> covering, boolean allowsWithoutAcl) {
-        return Rules.of(Set.of(), allowsWithoutAcl)
-                .with(covering.map(acl -> new Rule(
-                                ResourceType.TOPIC.code(),
+    private AclRules rules(Stream<AclBinding> covering, boolean allowsWithoutAcl) {
+        return AclRules.of(Set.of(), allowsWithoutAcl)
+                .with(covering.map(acl -> new AclBinding(
+                                AclResourceType.TOPIC.code(),
                                 topic,
                                 PatternType.LITERAL.code(),
                                 acl.principal(),

@@ -9,52 +9,52 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import io.barnabas.broker.client.access.Acl;
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.tool.mirror.FenceNotes;
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.Rights;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.ReportedOperations;
 import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.MetadataResponse;
 
 /** Finds the rights that {@code back} would miss at the source, while the fence still keeps producers out. */
 final class BackRights {
-    private final Migration migration;
+    private final MirrorClusters migration;
 
-    BackRights(Migration migration) {
+    BackRights(MirrorClusters migration) {
         this.migration = migration;
     }
 
     /**
-     * A step for {@link Waiting} that only reads. It refuses only for rights that are certainly missing.
+     * A step for {@link StepRepeater} that only reads. It refuses only for rights that are certainly missing.
      *
      * @return a warning about the rights that it cannot tell
      */
-    Optional<String> require(Chosen topics) {
+    Optional<String> require(ChosenTopics topics) {
         if (topics.isEmpty()) {
             return Optional.empty();
         }
         var source = migration.source();
         Set<String> names = topics.names();
         var missing = new ArrayList<String>();
-        Set<Acl> acls = Set.of();
+        Set<AclBinding> acls = Set.of();
         if (names.stream().anyMatch(name -> !fence(topics, name).isEmpty())) {
-            var rights = Rights.onCluster(source);
-            if (rights.lacks(Operation.ALTER)) {
+            var rights = ReportedOperations.onCluster(source);
+            if (rights.lacks(AclOperation.ALTER)) {
                 missing.add("ALTER on the cluster");
             }
-            if (!rights.lacks(Operation.DESCRIBE)) {
+            if (!rights.lacks(AclOperation.DESCRIBE)) {
                 acls = new SourceAcls(source).all();
             }
         }
         var ours = SourceGroups.lastOffsets(migration.target(), names::contains, null);
-        var changed = Returning.changed(ours, SourceGroups.lastOffsets(source, names::contains, ours.keySet()));
+        var changed = SourceWriteBack.changed(ours, SourceGroups.lastOffsets(source, names::contains, ours.keySet()));
         var read = new TreeSet<String>();
         changed.values().forEach(offsets -> offsets.keySet().forEach(place -> read.add(place.topic())));
-        var written = Returning.withNewRecords(topics).names();
-        var needed = new EnumMap<Operation, Set<String>>(
-                Map.of(Operation.READ, read, Operation.WRITE, written, Operation.DESCRIBE_CONFIGS, written));
+        var written = SourceWriteBack.withNewRecords(topics).names();
+        var needed = new EnumMap<AclOperation, Set<String>>(
+                Map.of(AclOperation.READ, read, AclOperation.WRITE, written, AclOperation.DESCRIBE_CONFIGS, written));
 
         var metadata = source.metadataWithRights(List.copyOf(names));
         var forecasts = forecasts(topics, metadata, acls);
@@ -75,10 +75,11 @@ final class BackRights {
         var groups = changed.keySet().stream()
                 .filter(group -> !source.groups()
                         .mayRead(group, brokers)
-                        .orElseThrow(() -> Waiting.notYet("No broker of the source answers.")))
+                        .orElseThrow(() -> StepRepeater.notYet("No broker of the source answers.")))
                 .toList();
         if (!groups.isEmpty()) {
-            missing.add("READ on " + Words.count(groups.size(), "group") + " (" + Words.some(groups) + ")");
+            missing.add("READ on " + CutOverPhrases.count(groups.size(), "group") + " (" + CutOverPhrases.some(groups)
+                    + ")");
         }
         return verdict(missing, unsure);
     }
@@ -90,32 +91,33 @@ final class BackRights {
                         + " once the write block is gone: " + rights + ". Without them, it fails after it has lifted"
                         + " the write block.");
         if (!missing.isEmpty()) {
-            throw Words.refusal("The source's user lacks these permissions: "
+            throw CutOverPhrases.refusal("The source's user lacks these permissions: "
                     + String.join("; ", missing) + "."
                     + warning.map(text -> " " + text).orElse(""));
         }
         return warning;
     }
 
-    private static void addRight(List<String> rights, Operation operation, Set<String> topics) {
+    private static void addRight(List<String> rights, AclOperation operation, Set<String> topics) {
         if (!topics.isEmpty()) {
-            rights.add(operation + " on " + Words.topics(topics));
+            rights.add(operation + " on " + CutOverPhrases.topics(topics));
         }
     }
 
-    private static Map<String, BackForecast> forecasts(Chosen topics, MetadataResponse metadata, Set<Acl> acls) {
+    private static Map<String, BackForecast> forecasts(
+            ChosenTopics topics, MetadataResponse metadata, Set<AclBinding> acls) {
         var forecasts = new TreeMap<String, BackForecast>();
         for (var topic : metadata.topics()) {
             var name = topic.name();
             // Without DESCRIBE, which the other rights imply, the source names no operations.
             boolean hidden = topic.errorCode() == ErrorCode.TOPIC_AUTHORIZATION_FAILED.code();
-            var rights = hidden ? Rights.NONE : new Rights(topic.topicAuthorizedOperations());
+            var rights = hidden ? ReportedOperations.NONE : new ReportedOperations(topic.topicAuthorizedOperations());
             forecasts.put(name, new BackForecast(name, rights, acls, fence(topics, name)));
         }
         return forecasts;
     }
 
-    private static List<Acl> fence(Chosen topics, String name) {
+    private static List<AclBinding> fence(ChosenTopics topics, String name) {
         return FenceNotes.acls(topics.state().notes(), name);
     }
 }

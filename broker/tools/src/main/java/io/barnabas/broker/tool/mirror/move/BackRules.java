@@ -3,10 +3,10 @@ package io.barnabas.broker.tool.mirror.move;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.client.LogBound;
-import io.barnabas.broker.tool.mirror.Migration;
-import io.barnabas.broker.tool.mirror.check.BatchReader;
-import io.barnabas.broker.tool.mirror.check.Depth;
-import io.barnabas.broker.tool.mirror.check.Verification;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.check.RecordVerification;
+import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
+import io.barnabas.broker.tool.mirror.check.VerificationDepth;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
@@ -20,23 +20,23 @@ final class BackRules {
     static final String ALTERNATIVES = "With other offsets, MirrorMaker 2 can copy the topics back. With the same ones,"
             + " \"barnabas hand-back\" gives the disks of a stopped single node to Kafka.";
 
-    private final Migration migration;
+    private final MirrorClusters migration;
 
-    BackRules(Migration migration) {
+    BackRules(MirrorClusters migration) {
         this.migration = migration;
     }
 
     /**
-     * A step for {@link Waiting} that only reads.
+     * A step for {@link StepRepeater} that only reads.
      *
      * @return the number of new records
      */
-    long require(Chosen topics) {
+    long require(ChosenTopics topics) {
         if (topics.isEmpty()) {
             return 0;
         }
         requireUnchangedSource(topics);
-        var reader = new BatchReader(migration.target());
+        var reader = new StoredBatchReader(migration.target());
         long records = 0;
         for (var place : topics.places()) {
             records += readNew(reader, topics, place, topics.movedAt(place), batch -> {});
@@ -44,13 +44,14 @@ final class BackRules {
         return records;
     }
 
-    private void requireUnchangedSource(Chosen topics) {
-        var source = new SourceTopics(migration.source(), topics);
+    private void requireUnchangedSource(ChosenTopics topics) {
+        var source = new SourceTopicMetadata(migration.source(), topics);
         for (var topic : topics.topics()) {
             if (source.partitionCount(topic.name()) != topic.partitionCount()) {
-                throw Words.refusal(topic.name() + " has " + Words.count(topic.partitionCount(), "partition")
-                        + " here and " + source.partitionCount(topic.name())
-                        + " at the source. Add the missing ones first.");
+                throw CutOverPhrases.refusal(
+                        topic.name() + " has " + CutOverPhrases.count(topic.partitionCount(), "partition")
+                                + " here and " + source.partitionCount(topic.name())
+                                + " at the source. Add the missing ones first.");
             }
         }
         var ends = migration.source().partitions().bounds(topics.names(), LogBound.LOG_END);
@@ -63,8 +64,8 @@ final class BackRules {
             }
         }
         // These were never compared, and a source that had failed may have other records below the same end.
-        new Verification(migration)
-                .run(topics.where(MirrorTopic::forced).names(), Depth.COMPACTED_IN_FULL)
+        new RecordVerification(migration)
+                .run(topics.where(MirrorTopic::forced).names(), VerificationDepth.COMPACTED_IN_FULL)
                 .ifPresent(difference -> {
                     throw impossible(difference.sentence());
                 });
@@ -76,11 +77,15 @@ final class BackRules {
      * @return the number of records
      */
     static long readNew(
-            BatchReader reader, Chosen topics, TopicPartition place, long from, Consumer<RecordBatch> batches) {
+            StoredBatchReader reader,
+            ChosenTopics topics,
+            TopicPartition place,
+            long from,
+            Consumer<RecordBatch> batches) {
         var led = topics.led(place);
         long to = led.highWatermark();
         if (to < topics.movedAt(place)) {
-            throw Waiting.notYet(place + " ends at " + to + " here, below the offset at which it moved.");
+            throw StepRepeater.notYet(place + " ends at " + to + " here, below the offset at which it moved.");
         }
         if (from >= to) {
             return 0;
@@ -89,7 +94,7 @@ final class BackRules {
             throw impossible("The new records of " + place + " below offset " + led.logStart() + " are deleted here.");
         }
         long[] next = {from};
-        reader.read(place, from, to, BatchReader.Isolation.UNCOMMITTED, batch -> {
+        reader.read(place, from, to, StoredBatchReader.Isolation.UNCOMMITTED, batch -> {
             if (batch.isTransactional() || batch.isControl()) {
                 throw impossible(place + " has a transaction or its marker at offset " + batch.baseOffset() + ".");
             }
@@ -110,6 +115,6 @@ final class BackRules {
     }
 
     static ApiException impossible(String why) {
-        return Words.refusal("There is no way back with the same offsets. " + why + " " + ALTERNATIVES);
+        return CutOverPhrases.refusal("There is no way back with the same offsets. " + why + " " + ALTERNATIVES);
     }
 }

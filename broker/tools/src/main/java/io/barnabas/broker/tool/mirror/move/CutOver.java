@@ -9,12 +9,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.PendingOffsets;
+import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.mirror.HaltReason;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.Output;
 import io.barnabas.broker.tool.mirror.TopicChoice;
-import io.barnabas.broker.tool.mirror.copy.GroupOffsets;
+import io.barnabas.broker.tool.mirror.copy.GroupOffsetsSnapshot;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.DescribeMirrorResponse;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
@@ -24,32 +24,33 @@ import io.barnabas.protocol.mirror.MirrorTopicState;
 
 /** {@code mirror cut-over}: ends the copy of topics, and lets producers write here. */
 public final class CutOver {
-    private final Migration migration;
-    private final Output output;
+    private final MirrorClusters migration;
+    private final CommandOutput output;
 
     /** When the source became quiet, and when the fence took effect. Empty if this command did not see it happen. */
     private record Times(Optional<Long> quietSinceMs, Optional<Long> fencedSinceMs) {
         static final Times UNKNOWN = new Times(Optional.empty(), Optional.empty());
     }
 
-    public CutOver(Migration migration) {
+    public CutOver(MirrorClusters migration) {
         this.migration = migration;
         this.output = migration.output();
     }
 
     /** Throws an ApiException with a sentence if the topics have not moved, or are not writable yet. */
     public void run(CutOverOptions options, boolean confirmed) {
-        var waiting = new Waiting(migration, options.timeoutMs());
-        var chosen = Chosen.of(migration.stateWithNotes(), options.topics());
+        var waiting = new StepRepeater(migration, options.timeoutMs());
+        var chosen = ChosenTopics.of(migration.stateWithNotes(), options.topics());
         var toMove = toMove(chosen, options);
-        boolean isForced = options.writers() == Writers.LOST;
+        boolean isForced = options.writers() == WriterExclusion.LOST;
         if (!toMove.isEmpty()) {
             requireNewProducers(chosen.state(), options);
             warnBeforehand(toMove, options, waiting);
         }
         var json = new LinkedHashMap<String, Object>();
         if (!isForced && !toMove.isEmpty()) {
-            var offsets = waiting.get(() -> new GroupOffsets(migration, toMove.names(), PendingOffsets.TAKE_OLD));
+            var offsets =
+                    waiting.get(() -> new GroupOffsetsSnapshot(migration, toMove.names(), PendingOffsets.TAKE_OLD));
             var warnings =
                     waiting.get(() -> new GroupHandover(migration, options.keptGroups()).requireDecided(offsets));
             // A cut-over that runs says this with its result.
@@ -59,7 +60,7 @@ public final class CutOver {
             json.put("refusedGroups", offsets.refused());
         }
         if (isForced || !chosen.where(MirrorTopic::forced).isEmpty()) {
-            var losses = new Losses(toMove.where(topic -> isForced));
+            var losses = new PossibleLosses(toMove.where(topic -> isForced));
             losses.sentences().forEach(output::warn);
             // Once a topic has moved, nobody knows any more how far the source had come.
             json.put("missingRecords", isForced && !toMove.isEmpty() ? losses.records() : null);
@@ -69,7 +70,7 @@ public final class CutOver {
             output.result(json, plan(toMove, options));
             return;
         }
-        Supplier<Chosen> look = () -> toMove(Chosen.of(migration.state(), options.topics()), options);
+        Supplier<ChosenTopics> look = () -> toMove(ChosenTopics.of(migration.state(), options.topics()), options);
         var times = Times.UNKNOWN;
         if (isForced) {
             force(waiting, look);
@@ -81,16 +82,17 @@ public final class CutOver {
     }
 
     /** Those that have still to move. Applications would switch for all, so none is left out in silence. */
-    private static Chosen toMove(Chosen chosen, CutOverOptions options) {
+    private static ChosenTopics toMove(ChosenTopics chosen, CutOverOptions options) {
         var changed = chosen.in(MirrorTopicState.DETACHED, MirrorTopicState.CLOSED, MirrorTopicState.RETURNED);
         if (!changed.isEmpty()) {
-            throw Words.refusal("No longer a copy of the source, after a rehearsal or the way back: " + changed.words()
-                    + ". Copy them anew with \"barnabas mirror recopy\", or leave them out with --topics.");
+            throw CutOverPhrases.refusal(
+                    "No longer a copy of the source, after a rehearsal or the way back: " + changed.words()
+                            + ". Copy them anew with \"barnabas mirror recopy\", or leave them out with --topics.");
         }
         var stopped = chosen.in(MirrorTopicState.STOPPED);
-        if (!stopped.isEmpty() && options.writers() != Writers.LOST) {
+        if (!stopped.isEmpty() && options.writers() != WriterExclusion.LOST) {
             var first = stopped.topics().get(0);
-            throw Words.refusal("The copy of " + first.name() + " has stopped. " + first.reason()
+            throw CutOverPhrases.refusal("The copy of " + first.name() + " has stopped. " + first.reason()
                     + " Copy it anew with \"barnabas mirror recopy\", leave it out with --topics, or use --force.");
         }
         return chosen.in(MirrorTopicState.COPYING, MirrorTopicState.STOPPED);
@@ -98,32 +100,36 @@ public final class CutOver {
 
     private static void requireNewProducers(MirrorState state, CutOverOptions options) {
         if (state.newest().hadProducers() && !options.producersRestarted()) {
-            throw Words.refusal("This cluster had producers before the mirror began. One that still runs may have the "
-                    + "id of a copied producer, and its records would be dropped as duplicates. Restart them, and "
-                    + "confirm that with --producers-restarted.");
+            throw CutOverPhrases.refusal(
+                    "This cluster had producers before the mirror began. One that still runs may have the "
+                            + "id of a copied producer, and its records would be dropped as duplicates. Restart them, and "
+                            + "confirm that with --producers-restarted.");
         }
     }
 
-    private void warnBeforehand(Chosen topics, CutOverOptions options, Waiting waiting) {
+    private void warnBeforehand(ChosenTopics topics, CutOverOptions options, StepRepeater waiting) {
         var state = topics.state();
         for (var place : topics.places()) {
             state.led(place.topic(), place.partition())
                     .filter(led -> led.skippedRecords() > 0)
-                    .ifPresent(led -> output.warn("The source deleted " + Words.count(led.skippedRecords(), "record")
-                            + " of " + place + " before we could copy them."));
+                    .ifPresent(led ->
+                            output.warn("The source deleted " + CutOverPhrases.count(led.skippedRecords(), "record")
+                                    + " of " + place + " before we could copy them."));
         }
-        if (options.writers() == Writers.LOST) {
+        if (options.writers() == WriterExclusion.LOST) {
             if (state.brokers().values().stream().anyMatch(DescribeMirrorResponse::sourceReached)) {
                 output.warn("Our brokers last found the source running. Nothing keeps its producers from writing.");
             }
             return;
         }
         var unfenced = topics.with(MirrorFence.NONE).names();
-        if (options.writers() == Writers.FENCED && !unfenced.isEmpty()) {
+        if (options.writers() == WriterExclusion.FENCED && !unfenced.isEmpty()) {
             // Refuses a fence that cannot be made, before the long comparison.
             waiting.until(() -> new FencePlan(migration.source(), options.allowsEveryone()).notes(unfenced));
         }
-        var moved = new Chosen(state, state.topics()).in(MirrorTopicState.MOVED).names();
+        var moved = new ChosenTopics(state, state.topics())
+                .in(MirrorTopicState.MOVED)
+                .names();
         var mirrored = TopicChoice.of(state.newest().topicPattern());
         Predicate<String> stays = topic -> !moved.contains(topic)
                 && !(mirrored.matches(topic) && options.topics().matches(topic));
@@ -131,7 +137,7 @@ public final class CutOver {
                 .forEach(output::warn);
     }
 
-    private static List<String> plan(Chosen topics, CutOverOptions options) {
+    private static List<String> plan(ChosenTopics topics, CutOverOptions options) {
         if (topics.isEmpty()) {
             return List.of("The topics have moved already.");
         }
@@ -145,42 +151,43 @@ public final class CutOver {
                 "This would move " + topics.words() + " here " + how, "Nothing was changed. Add --yes to do it.");
     }
 
-    private void force(Waiting waiting, Supplier<Chosen> look) {
-        var halt = new Halt(migration, MirrorAction.MOVE, HaltReason.FORCED_CUT_OVER);
+    private void force(StepRepeater waiting, Supplier<ChosenTopics> look) {
+        var halt = new ForcedCutOver(migration, MirrorAction.MOVE, HaltReason.FORCED_CUT_OVER);
         waiting.until(() -> {
             var topics = look.get();
             // Without the source, nobody could finish lifting its fence.
-            new Changes(migration).send(MirrorAction.FENCE_LIFTED, topics.with(MirrorFence.LIFTING));
+            new AlterMirrorCalls(migration).send(MirrorAction.FENCE_LIFTED, topics.with(MirrorFence.LIFTING));
             halt.attempt(topics);
         });
     }
 
-    private Times move(CutOverOptions options, Waiting waiting, Supplier<Chosen> look) {
-        var fence = new Fence(migration);
-        var proof = new Proof(migration);
-        var pause = new Pause(migration, options, look, fence, proof);
+    private Times move(CutOverOptions options, StepRepeater waiting, Supplier<ChosenTopics> look) {
+        var fence = new SourceFence(migration);
+        var proof = new CutOverVerification(migration);
+        var pause = new WritePause(migration, options, look, fence, proof);
         try {
             waiting.until(() ->
                     fence.requireLifted(look.get().with(MirrorFence.LIFTING).names()));
-            new Preparation(migration, waiting, look).run(options.topics(), proof);
+            new CutOverPreparation(migration, waiting, look).run(options.topics(), proof);
             output.say(
-                    options.writers() == Writers.FENCED
+                    options.writers() == WriterExclusion.FENCED
                             ? "The copy is ready. Blocking writes at the source; stop the applications now."
                             : "The copy is ready. Stop the applications now.");
             waiting.until(pause::attempt);
         } catch (ApiException e) {
-            new Retreat(migration, fence).after(e, options.topics());
+            new CutOverRollback(migration, fence).after(e, options.topics());
         }
         pause.warnings().forEach(output::warn);
         return new Times(pause.sinceMs(), fence.sinceMs());
     }
 
-    private Chosen open(CutOverOptions options, Waiting waiting, Map<String, Object> json) {
-        var opening = new Opening(migration);
-        Chosen moved;
+    private ChosenTopics open(CutOverOptions options, StepRepeater waiting, Map<String, Object> json) {
+        var opening = new PostMoveAbort(migration);
+        ChosenTopics moved;
         try {
             moved = waiting.get(() -> {
-                var topics = Chosen.of(migration.state(), options.topics()).in(MirrorTopicState.MOVED);
+                var topics =
+                        ChosenTopics.of(migration.state(), options.topics()).in(MirrorTopicState.MOVED);
                 opening.attempt(topics);
                 return topics;
             });
@@ -195,7 +202,7 @@ public final class CutOver {
         return moved;
     }
 
-    private void report(Chosen moved, boolean hadMoved, Times times, Map<String, Object> json) {
+    private void report(ChosenTopics moved, boolean hadMoved, Times times, Map<String, Object> json) {
         long nowMs = migration.clock().nowMs();
         var pauseMs = times.quietSinceMs().map(sinceMs -> nowMs - sinceMs);
         var fencedMs = times.fencedSinceMs().map(sinceMs -> nowMs - sinceMs);

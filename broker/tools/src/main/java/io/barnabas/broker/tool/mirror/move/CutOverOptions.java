@@ -15,7 +15,7 @@ import io.barnabas.broker.tool.mirror.TopicChoice;
  */
 public record CutOverOptions(
         TopicChoice topics,
-        Writers writers,
+        WriterExclusion writers,
         long timeoutMs,
         boolean producersRestarted,
         Optional<Boolean> allowsEveryone,
@@ -23,13 +23,13 @@ public record CutOverOptions(
     /** Longer than the source needs by default to end an abandoned transaction and to drop a dead member. */
     public static final long DEFAULT_TIMEOUT_MS = 300_000;
 
-    public CutOverOptions(TopicChoice topics, Writers writers, long timeoutMs, boolean producersRestarted) {
+    public CutOverOptions(TopicChoice topics, WriterExclusion writers, long timeoutMs, boolean producersRestarted) {
         this(topics, writers, timeoutMs, producersRestarted, Optional.empty());
     }
 
     public CutOverOptions(
             TopicChoice topics,
-            Writers writers,
+            WriterExclusion writers,
             long timeoutMs,
             boolean producersRestarted,
             Optional<Boolean> allowsEveryone) {

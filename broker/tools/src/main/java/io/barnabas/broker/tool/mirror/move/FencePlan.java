@@ -9,10 +9,10 @@ import java.util.TreeSet;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ConfigAdmin;
-import io.barnabas.broker.client.access.Acl;
-import io.barnabas.broker.client.access.Operation;
 import io.barnabas.broker.tool.mirror.FenceNotes;
-import io.barnabas.broker.tool.mirror.Rights;
+import io.barnabas.broker.tool.mirror.ReportedOperations;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
 
 /**
  * Decides which ACLs a fence needs. If the source lets everybody use a topic without ACLs, the first ACL of a topic
@@ -33,11 +33,12 @@ final class FencePlan {
     /** The notes for these topics. Only reads. */
     Map<String, String> notes(Collection<String> topics) {
         var existing = new SourceAcls(source).all();
-        if (Rights.onCluster(source).lacks(Operation.ALTER)) {
-            throw Words.refusal("To set a write block, the source's user needs the permission ALTER on the cluster."
-                    + " Without it, use --writers-stopped.");
+        if (ReportedOperations.onCluster(source).lacks(AclOperation.ALTER)) {
+            throw CutOverPhrases.refusal(
+                    "To set a write block, the source's user needs the permission ALTER on the cluster."
+                            + " Without it, use --writers-stopped.");
         }
-        var patterns = existing.stream().map(Acl::resource).distinct().toList();
+        var patterns = existing.stream().map(AclBinding::resource).distinct().toList();
         var bare = new TreeSet<>(topics);
         bare.removeIf(topic -> patterns.stream().anyMatch(pattern -> SourceAcls.covers(pattern, topic)));
         boolean needAllow = !bare.isEmpty() && allowsEveryone(bare);
@@ -50,14 +51,14 @@ final class FencePlan {
 
     /** We can see topics that have no ACL. So everybody can, or we are a super user. */
     private boolean allowsEveryone(Collection<String> bare) {
-        var rights = Rights.onCluster(source);
-        if (rights.lacks(Operation.CLUSTER_ACTION) || rights.lacks(Operation.DESCRIBE_CONFIGS)) {
+        var rights = ReportedOperations.onCluster(source);
+        if (rights.lacks(AclOperation.CLUSTER_ACTION) || rights.lacks(AclOperation.DESCRIBE_CONFIGS)) {
             return true;
         }
         var broker = source.brokerIds().stream()
                 .findFirst()
                 .map(String::valueOf)
-                .orElseThrow(() -> Waiting.notYet("The source names no broker."));
+                .orElseThrow(() -> StepRepeater.notYet("The source names no broker."));
         var shown = source.configs().values(ConfigAdmin.Type.BROKER, List.of(broker), ALLOW_EVERYONE);
         if (!shown.containsKey(broker)) {
             return operatorsWord.orElse(false);
@@ -65,9 +66,11 @@ final class FencePlan {
         return Optional.ofNullable(shown.get(broker))
                 .map(value -> Boolean.parseBoolean(value.strip()))
                 .or(() -> operatorsWord)
-                .orElseThrow(() -> Words.refusal("The source has no ACL for " + Words.topics(bare) + ", and hides its "
-                        + "value of " + ALLOW_EVERYONE
-                        + ". If it is true, the write block would lock out the readers too,"
-                        + " unless an ACL allows them first. Name the value with --allow-everyone true or false."));
+                .orElseThrow(
+                        () -> CutOverPhrases.refusal(
+                                "The source has no ACL for " + CutOverPhrases.topics(bare) + ", and hides its "
+                                        + "value of " + ALLOW_EVERYONE
+                                        + ". If it is true, the write block would lock out the readers too,"
+                                        + " unless an ACL allows them first. Name the value with --allow-everyone true or false."));
     }
 }

@@ -10,39 +10,40 @@ import java.util.function.Predicate;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.PendingOffsets;
-import io.barnabas.broker.tool.mirror.Migration;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.SourceGroups;
-import io.barnabas.broker.tool.mirror.copy.GroupOffsets;
-import io.barnabas.broker.tool.mirror.copy.Sync;
+import io.barnabas.broker.tool.mirror.copy.GroupOffsetsSnapshot;
+import io.barnabas.broker.tool.mirror.copy.MirrorSync;
 import io.barnabas.protocol.TopicPartition;
 
 /** Brings the offsets of groups here for the last time, and reads them back. */
 final class GroupHandover {
-    private final Migration migration;
+    private final MirrorClusters migration;
     private final Set<String> keptGroups;
 
-    GroupHandover(Migration migration, Set<String> keptGroups) {
+    GroupHandover(MirrorClusters migration, Set<String> keptGroups) {
         this.migration = migration;
         this.keptGroups = keptGroups;
     }
 
-    /** A step for {@link Waiting}. */
+    /** A step for {@link StepRepeater}. */
     static void requireNoMembers(Client cluster, Set<String> topics, String where) {
         var members = SourceGroups.members(cluster, topics::contains);
         if (!members.isEmpty()) {
-            throw Waiting.notYet("Groups still have members " + where + ": " + Words.some(members.keySet()) + ".");
+            throw StepRepeater.notYet(
+                    "Groups still have members " + where + ": " + CutOverPhrases.some(members.keySet()) + ".");
         }
     }
 
     /**
-     * A step for {@link Waiting}.
+     * A step for {@link StepRepeater}.
      *
      * @param ends where the partitions end on both sides
      * @return sentences about the groups whose offsets differ for a reason that waiting cannot remove
      */
     List<String> require(Set<String> topics, long turn, Map<TopicPartition, Long> ends) {
-        var report = Copy.requireComplete(new Sync(migration).groupOffsets(topics, turn, true));
-        var offsets = new GroupOffsets(migration, topics, PendingOffsets.WAIT);
+        var report = CopyConditions.requireComplete(new MirrorSync(migration).groupOffsets(topics, turn, true));
+        var offsets = new GroupOffsetsSnapshot(migration, topics, PendingOffsets.WAIT);
         var warnings = requireDecided(offsets);
         for (var group : offsets.groups()) {
             var missing = new TreeMap<>(offsets.there(group));
@@ -54,7 +55,7 @@ final class GroupHandover {
             });
             missing.forEach((place, there) -> {
                 if (there.offset() <= ends.getOrDefault(place, -1L)) {
-                    throw Waiting.notYet(subject(group, place, there) + " is not here."
+                    throw StepRepeater.notYet(subject(group, place, there) + " is not here."
                             + report.heldBack().stream()
                                     .filter(sentence -> sentence.contains(group))
                                     .findFirst()
@@ -81,14 +82,14 @@ final class GroupHandover {
      *
      * @return sentences about the groups that do not get the offsets of the source
      */
-    List<String> requireDecided(GroupOffsets offsets) {
+    List<String> requireDecided(GroupOffsetsSnapshot offsets) {
         var ahead = offsets.groups().stream()
                 .filter(group -> !offsets.progressHere(group).isEmpty())
                 .toList();
         var open = ahead.stream().filter(group -> !keptGroups.contains(group)).toList();
         if (!open.isEmpty()) {
-            throw Words.refusal(offsets.describeProgress(open.get(0))
-                    + (open.size() == 1 ? "" : " So have " + Words.some(open.subList(1, open.size())) + ".")
+            throw CutOverPhrases.refusal(offsets.describeProgress(open.get(0))
+                    + (open.size() == 1 ? "" : " So have " + CutOverPhrases.some(open.subList(1, open.size())) + ".")
                     + " If that was a trial, delete the group here with \"barnabas group delete\", or production would"
                     + " skip records. If its application has moved here already, add --keep-offsets " + open.get(0)
                     + ".");
@@ -111,7 +112,7 @@ final class GroupHandover {
                     .filter(topic -> !moving.contains(topic) && stays.test(topic))
                     .toList();
             if (!staying.isEmpty() && topics.stream().anyMatch(moving::contains)) {
-                groups.add("The group " + group + " also reads " + Words.some(staying)
+                groups.add("The group " + group + " also reads " + CutOverPhrases.some(staying)
                         + ", which this command leaves behind. A consumer reads from only one cluster.");
             }
         });

@@ -6,14 +6,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.access.Acl;
 import io.barnabas.broker.client.access.AclAdmin;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourcePattern;
-import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
+import io.barnabas.protocol.acl.ResourcePattern;
 import io.barnabas.protocol.message.DescribeAclsResponse;
 
 /** Reads and changes the ACLs of topics at the source. */
@@ -30,10 +30,10 @@ final class SourceAcls {
     static boolean covers(ResourcePattern pattern, String topic) {
         return pattern.patternType() == PatternType.PREFIXED
                 ? topic.startsWith(pattern.name())
-                : pattern.name().equals(topic) || pattern.name().equals(Acl.WILDCARD);
+                : pattern.name().equals(topic) || pattern.name().equals(AclBinding.WILDCARD);
     }
 
-    Set<Acl> all() {
+    Set<AclBinding> all() {
         return Set.copyOf(explained(() -> admin.list(filter(null, PatternType.ANY))));
     }
 
@@ -42,7 +42,7 @@ final class SourceAcls {
      *
      * @param needed literal ACLs for everybody
      */
-    void requirePresent(Collection<Acl> needed, Set<Acl> ours) {
+    void requirePresent(Collection<AclBinding> needed, Set<AclBinding> ours) {
         var missing = disagreeing(needed, true);
         var toMake = missing.stream().filter(ours::contains).toList();
         if (!toMake.isEmpty()) {
@@ -53,13 +53,13 @@ final class SourceAcls {
             missing = disagreeing(needed, true);
         }
         if (!missing.isEmpty()) {
-            throw Waiting.notYet("A broker of the source does not list the write block of "
+            throw StepRepeater.notYet("A broker of the source does not list the write block of "
                     + missing.get(0).resource().name() + ".");
         }
     }
 
     /** Removes ACLs, and waits until no broker has one. */
-    void requireAbsent(Collection<Acl> ours) {
+    void requireAbsent(Collection<AclBinding> ours) {
         if (ours.isEmpty()) {
             return;
         }
@@ -67,12 +67,12 @@ final class SourceAcls {
         explained(() -> admin.delete(ours));
         var left = disagreeing(ours, false);
         if (!left.isEmpty()) {
-            throw Waiting.notYet("A broker of the source still lists the write block of "
+            throw StepRepeater.notYet("A broker of the source still lists the write block of "
                     + left.get(0).resource().name() + ".");
         }
     }
 
-    private List<Acl> disagreeing(Collection<Acl> acls, boolean shouldExist) {
+    private List<AclBinding> disagreeing(Collection<AclBinding> acls, boolean shouldExist) {
         if (acls.isEmpty()) {
             return List.of();
         }
@@ -80,7 +80,7 @@ final class SourceAcls {
         var brokers = source.brokerIds();
         var answers = source.cluster().acls(brokers, AclAdmin.listing(filter));
         if (answers.isEmpty() || answers.size() < brokers.size()) {
-            throw Waiting.notYet("A broker of the source does not answer.");
+            throw StepRepeater.notYet("A broker of the source does not answer.");
         }
         var lists = answers.values().stream().map(SourceAcls::acls).toList();
         return acls.stream()
@@ -89,24 +89,25 @@ final class SourceAcls {
     }
 
     /** @param principal null for all */
-    private static Acl filter(String principal, PatternType pattern) {
-        var topics = new ResourcePattern(ResourceType.TOPIC, null, pattern);
-        return new Acl(topics, principal, null, Operation.ANY, Permission.ANY);
+    private static AclBinding filter(String principal, PatternType pattern) {
+        var topics = new ResourcePattern(AclResourceType.TOPIC, null, pattern);
+        return new AclBinding(topics, principal, null, AclOperation.ANY, AclPermission.ANY);
     }
 
-    private static Set<Acl> acls(DescribeAclsResponse response) {
+    private static Set<AclBinding> acls(DescribeAclsResponse response) {
         return Set.copyOf(explained(() -> AclAdmin.listed(response)));
     }
 
-    private static List<Acl> explained(Supplier<List<Acl>> call) {
+    private static List<AclBinding> explained(Supplier<List<AclBinding>> call) {
         try {
             return call.get();
         } catch (ApiException e) {
             throw switch (e.error()) {
                 case SECURITY_DISABLED ->
-                    Words.refusal("The source enforces no ACLs, so it cannot block writes. Use --writers-stopped.");
+                    CutOverPhrases.refusal(
+                            "The source enforces no ACLs, so it cannot block writes. Use --writers-stopped.");
                 case CLUSTER_AUTHORIZATION_FAILED ->
-                    Words.refusal(
+                    CutOverPhrases.refusal(
                             "To set or lift a write block, the source's user needs the permission ALTER on the cluster.");
                 default -> e;
             };

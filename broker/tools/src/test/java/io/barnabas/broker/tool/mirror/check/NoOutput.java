@@ -3,10 +3,10 @@ package io.barnabas.broker.tool.mirror.check;
 import java.util.List;
 import java.util.Map;
 
-import io.barnabas.broker.tool.mirror.Output;
+import io.barnabas.broker.tool.mirror.CommandOutput;
 
 /** For tests that look at what a call returns. */
-public final class NoOutput implements Output {
+public final class NoOutput implements CommandOutput {
     @Override
     public void say(String sentence) {}
 

@@ -5,14 +5,14 @@ import java.util.Optional;
 
 import io.barnabas.broker.client.HurriedClock;
 import io.barnabas.broker.client.InMemoryChannel;
-import io.barnabas.broker.client.access.Acl;
-import io.barnabas.broker.client.access.Operation;
-import io.barnabas.broker.client.access.PatternType;
-import io.barnabas.broker.client.access.Permission;
-import io.barnabas.broker.client.access.ResourceType;
 import io.barnabas.broker.tool.mirror.FenceNotes;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.AclPermission;
+import io.barnabas.protocol.acl.AclResourceType;
+import io.barnabas.protocol.acl.PatternType;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeAclsResponse;
 import io.barnabas.protocol.message.DescribeClusterResponse;
@@ -33,7 +33,7 @@ class FencePlanTest {
             new DescribeConfigsResponse.DescribeConfigsResult().resourceName("1");
     private int clusterRights = -1;
 
-    private List<Acl> plan(Optional<Boolean> operatorsWord) {
+    private List<AclBinding> plan(Optional<Boolean> operatorsWord) {
         InMemoryChannel channel = (broker, request) -> answer(request);
         var source = channel.client(new HurriedClock());
         return FenceNotes.acls(new FencePlan(source, operatorsWord).notes(List.of("orders")), "orders");
@@ -55,9 +55,9 @@ class FencePlanTest {
                 .value(value)));
     }
 
-    private void sourceHas(String name, PatternType pattern, Operation operation, Permission permission) {
+    private void sourceHas(String name, PatternType pattern, AclOperation operation, AclPermission permission) {
         acls.resources(List.of(new DescribeAclsResponse.DescribeAclsResource()
-                .resourceType(ResourceType.TOPIC.code())
+                .resourceType(AclResourceType.TOPIC.code())
                 .resourceName(name)
                 .patternType(pattern.code())
                 .acls(List.of(new DescribeAclsResponse.AclDescription()
@@ -104,30 +104,30 @@ class FencePlanTest {
     @Test
     void anOrdinaryUserWhoSeesATopicWithoutAclsProvesThatItIsOpen() {
         sourceShows(null);
-        clusterRights = (1 << Operation.ALTER.code()) | (1 << Operation.DESCRIBE.code());
+        clusterRights = (1 << AclOperation.ALTER.code()) | (1 << AclOperation.DESCRIBE.code());
         assertAllowsAndDenies(Optional.empty());
     }
 
     @Test
     void anyAclThatCoversTheTopicMakesTheAllowNeedless() {
         sourceShows("true");
-        sourceHas("ord", PatternType.PREFIXED, Operation.READ, Permission.ALLOW);
+        sourceHas("ord", PatternType.PREFIXED, AclOperation.READ, AclPermission.ALLOW);
         assertDenies(Optional.empty());
-        sourceHas("*", PatternType.LITERAL, Operation.READ, Permission.ALLOW);
+        sourceHas("*", PatternType.LITERAL, AclOperation.READ, AclPermission.ALLOW);
         assertDenies(Optional.empty());
-        sourceHas("ord", PatternType.LITERAL, Operation.READ, Permission.ALLOW);
+        sourceHas("ord", PatternType.LITERAL, AclOperation.READ, AclPermission.ALLOW);
         assertAllowsAndDenies(Optional.empty());
     }
 
     @Test
     void theOperatorsOwnDenyIsNotOurs() {
-        sourceHas("orders", PatternType.LITERAL, Operation.WRITE, Permission.DENY);
+        sourceHas("orders", PatternType.LITERAL, AclOperation.WRITE, AclPermission.DENY);
         assertEquals(List.of(), plan(Optional.empty()));
     }
 
     @Test
     void aFenceThatCannotBeMadeIsRefused() {
-        clusterRights = 1 << Operation.DESCRIBE.code();
+        clusterRights = 1 << AclOperation.DESCRIBE.code();
         assertRefuses("ALTER");
         acls.errorCode(ErrorCode.SECURITY_DISABLED.code());
         assertRefuses("--writers-stopped");

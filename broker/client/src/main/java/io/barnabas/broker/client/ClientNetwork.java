@@ -1,0 +1,97 @@
+package io.barnabas.broker.client;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.barnabas.broker.client.security.ClientSecurity;
+
+/** Opens all connections of a client, and advances them together, so that a silent node does not hold up the others. */
+final class ClientNetwork implements AutoCloseable {
+    /** Time limits are checked at least this often. */
+    static final int TICK_MS = 50;
+
+    private final String clientId;
+    private final int setupMs;
+    private final ClientSecurity security;
+    private final List<Connection> connections = new ArrayList<>();
+    /** The addresses whose next connection asks whether it must log in. */
+    private final Set<HostPort> mayNeedLogin = new HashSet<>();
+
+    private Selector selector;
+
+    /** @param setupMs how long a node may be silent during the handshake */
+    ClientNetwork(String clientId, int setupMs, ClientSecurity security) {
+        this.security = security;
+        this.clientId = clientId;
+        this.setupMs = setupMs;
+    }
+
+    /** Begins to connect. Requests can be added at once. */
+    Connection open(HostPort address) {
+        forgetClosed();
+        var connection = new Connection(selector(), address, clientId, setupMs, security);
+        if (mayNeedLogin.remove(address)) {
+            connection.askForLogin();
+        }
+        connections.add(connection);
+        connection.advance();
+        return connection;
+    }
+
+    /** Waits until a connection can advance, but no longer than {@code maxWaitMs} and one tick, and advances all. */
+    void poll(int maxWaitMs) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new IllegalStateException("The thread of the client was interrupted");
+        }
+        try {
+            if (maxWaitMs > 0) {
+                selector().select(Math.min(maxWaitMs, TICK_MS));
+            } else {
+                selector().selectNow();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        selector.selectedKeys().clear();
+        connections.forEach(Connection::advance);
+        forgetClosed();
+    }
+
+    private void forgetClosed() {
+        for (var connection : connections) {
+            if (connection.mayNeedLogin()) {
+                mayNeedLogin.add(connection.address());
+            }
+        }
+        connections.removeIf(connection -> !connection.isOpen());
+    }
+
+    private Selector selector() {
+        try {
+            if (selector == null) {
+                selector = Selector.open();
+            }
+            return selector;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        connections.forEach(Connection::close);
+        try {
+            if (selector != null) {
+                selector.close();
+            }
+        } catch (IOException e) {
+            // Nothing is left to select, so this failure does not matter.
+        }
+        selector = null;
+    }
+}

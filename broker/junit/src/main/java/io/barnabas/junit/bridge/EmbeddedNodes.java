@@ -1,0 +1,38 @@
+package io.barnabas.junit.bridge;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The nodes of a cluster. {@code Barnabas} describes the methods. */
+public interface EmbeddedNodes {
+    List<Integer> ids();
+
+    List<Integer> running();
+
+    String address(int id);
+
+    int leader(String topic, int partition);
+
+    void stop(int id);
+
+    void restart(int id);
+
+    void restartStopped();
+
+    void close();
+
+    /** The entrance to the broker's class loader. */
+    interface Starter {
+        /** Starts a cluster with its data in the folder. If that fails, nothing is left running. */
+        EmbeddedNodes start(
+                Path folder,
+                int count,
+                Map<String, String> config,
+                ClusterUsers users,
+                Function<String, BridgedLogger> logs)
+                throws IOException;
+    }
+}

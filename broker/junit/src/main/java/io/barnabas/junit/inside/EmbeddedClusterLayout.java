@@ -1,0 +1,112 @@
+package io.barnabas.junit.inside;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.format.DirectoryIdentity;
+import io.barnabas.protocol.Uuid;
+
+import static io.barnabas.junit.inside.ReservedPorts.HOST;
+
+/**
+ * The nodes of a new cluster, not yet started. A single broker is its own controller. Several brokers get a controller
+ * that tests cannot stop, so that the cluster notices each change, however many brokers are down.
+ *
+ * @param controllers the nodes that are no brokers: one or none
+ */
+record EmbeddedClusterLayout(List<EmbeddedNode> controllers, List<EmbeddedNode> brokers) {
+    private static final int CONTROLLER_ID = 100;
+    private static final int MAX_REPLICAS = 3;
+    private static final List<String> KEYS_OF_ONE_NODE = List.of(
+            "node.id",
+            "broker.id",
+            "process.roles",
+            "listeners",
+            "advertised.listeners",
+            "admin.listeners",
+            "controller.listener.names",
+            "controller.quorum.voters",
+            "controller.quorum.bootstrap.servers",
+            "log.dir",
+            "log.dirs",
+            "metadata.log.dir");
+
+    static EmbeddedClusterLayout of(Path folder, int count, Map<String, String> config, ReservedPorts ports)
+            throws IOException {
+        return count == 1 ? single(folder, config, ports) : cluster(folder, count, config, ports);
+    }
+
+    private static EmbeddedClusterLayout single(Path folder, Map<String, String> config, ReservedPorts ports)
+            throws IOException {
+        var keys = defaults(1);
+        keys.put("process.roles", "broker,controller");
+        keys.put("node.id", "1");
+        keys.put("controller.quorum.voters", "1@" + HOST + ":0");
+        keys.put("listeners", "PLAINTEXT://" + HOST + ":0,CONTROLLER://" + HOST + ":0");
+        keys.put("log.dirs", folder.toString());
+        keys.putAll(config);
+        // With port 0, the node would have another address after a restart.
+        keys.put("listeners", keys.get("listeners").replaceFirst("(?i)(PLAINTEXT://[^,]*:)0\\b", "$1" + ports.take()));
+        return new EmbeddedClusterLayout(List.of(), List.of(new EmbeddedNode(keys)));
+    }
+
+    private static EmbeddedClusterLayout cluster(
+            Path folder, int count, Map<String, String> config, ReservedPorts ports) throws IOException {
+        for (var key : KEYS_OF_ONE_NODE) {
+            if (config.containsKey(key)) {
+                throw new IllegalArgumentException(
+                        key + " cannot be set with " + count + " nodes, because each node gets a value of its own.");
+            }
+        }
+        var voter = HOST + ":" + ports.take();
+        var common = defaults(count);
+        common.put("controller.quorum.voters", CONTROLLER_ID + "@" + voter);
+        common.putAll(config);
+        var directories = new Directories(folder, Uuid.random().toString(), common);
+        var brokers = new ArrayList<EmbeddedNode>();
+        for (int id = 1; id <= count; id++) {
+            brokers.add(directories.format(id, "broker", "PLAINTEXT://" + HOST + ":" + ports.take()));
+        }
+        return new EmbeddedClusterLayout(
+                List.of(directories.format(CONTROLLER_ID, "controller", "CONTROLLER://" + voter)), brokers);
+    }
+
+    private static Map<String, String> defaults(int count) {
+        var replicas = Integer.toString(Math.min(count, MAX_REPLICAS));
+        // Writes go on while one node is stopped.
+        var inSync = count < MAX_REPLICAS ? "1" : "2";
+        var keys = new LinkedHashMap<String, String>();
+        keys.put("controller.listener.names", "CONTROLLER");
+        keys.put("admin.listeners", "");
+        if (count > 1) {
+            keys.put("default.replication.factor", replicas);
+            keys.put("min.insync.replicas", inSync);
+        }
+        keys.put("offsets.topic.replication.factor", replicas);
+        keys.put("transaction.state.log.replication.factor", replicas);
+        keys.put("transaction.state.log.min.isr", inSync);
+        // Tests need few coordinators, and no delay before the first rebalance.
+        keys.put("offsets.topic.num.partitions", Integer.toString(count));
+        keys.put("transaction.state.log.num.partitions", Integer.toString(count));
+        keys.put("share.coordinator.state.topic.num.partitions", Integer.toString(count));
+        keys.put("group.initial.rebalance.delay.ms", "0");
+        return keys;
+    }
+
+    private record Directories(Path folder, String clusterId, Map<String, String> common) {
+        EmbeddedNode format(int id, String role, String listener) throws IOException {
+            var directory = folder.resolve("node-" + id);
+            DirectoryIdentity.format(directory, clusterId, id, Uuid.random());
+            var keys = new LinkedHashMap<>(common);
+            keys.put("process.roles", role);
+            keys.put("node.id", Integer.toString(id));
+            keys.put("listeners", listener);
+            keys.put("log.dirs", directory.toString());
+            return new EmbeddedNode(keys);
+        }
+    }
+}

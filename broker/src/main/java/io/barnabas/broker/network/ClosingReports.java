@@ -1,9 +1,0 @@
-package io.barnabas.broker.network;
-
-import java.net.SocketAddress;
-
-/** Receives the reason when this node closes a connection. */
-public interface ClosingReports {
-    /** Takes a sentence without a full stop, in which "it" is the other side. */
-    void closing(SocketAddress from, String why);
-}

@@ -1,0 +1,161 @@
+package io.barnabas.broker.partition;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.storage.file.StorageException;
+import io.barnabas.storage.log.AbandonedRecords;
+import io.barnabas.storage.log.AppendOrigin;
+import io.barnabas.storage.log.AppendResult;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The follower's half of a {@link Partition}. It appends the leader's batches, truncates where the logs diverge, and
+ * takes over the leader's high watermark and log start offset. Used by the partition's worker.
+ */
+public final class FollowerReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+
+    private final Partition partition;
+    private final PendingAppends unwritten;
+
+    // From the last response in this leader epoch.
+    private long leaderHighWatermark;
+    private long leaderLogStartOffset;
+
+    FollowerReplica(Partition partition, PendingAppends unwritten) {
+        this.partition = partition;
+        this.unwritten = unwritten;
+    }
+
+    /**
+     * Appends batches as the leader stored them. Their buffer must stay valid until {@code done} is called.
+     *
+     * @param leaderEpoch the epoch in which they were fetched
+     * @param highWatermark the leader's high watermark
+     * @param logStartOffset where the leader's log begins
+     * @param done called once, after this method has returned: with null if all batches are written, or with the reason
+     *     why they are not
+     */
+    public void append(
+            ByteBuffer batches,
+            int leaderEpoch,
+            long highWatermark,
+            long logStartOffset,
+            long nowMs,
+            Consumer<String> done) {
+        partition.worker().assertOwner();
+        int sizeBytes = batches.remaining();
+        // Even if a batch is rejected, those before it are staged and must be written.
+        partition.writing().touch();
+        var result = stage(batches, leaderEpoch, highWatermark, logStartOffset, nowMs);
+        if (result instanceof AppendResult.Rejected rejected) {
+            String reason = rejected.error() + (rejected.message() == null ? "" : ", " + rejected.message());
+            partition.worker().runLast(() -> done.accept(reason));
+        } else {
+            partition.telemetry().replicatedIn(sizeBytes);
+            long lastOffset = ((AppendResult.Appended) result).lastOffset();
+            unwritten.add(lastOffset, error -> done.accept(error == ErrorCode.NONE ? null : error.toString()));
+            if (partition.leadership().mode() == WriteMode.MIRRORED) {
+                partition.mirroring().forgetExpiredProducers(nowMs);
+            }
+        }
+    }
+
+    private AppendResult stage(
+            ByteBuffer batches, int leaderEpoch, long highWatermark, long logStartOffset, long nowMs) {
+        if (partition.isOffline()) {
+            return partition.rejected(ErrorCode.KAFKA_STORAGE_ERROR);
+        }
+        var leadership = partition.leadership();
+        if (leadership.local() || leadership.epoch() != leaderEpoch) {
+            return partition.rejected(ErrorCode.FENCED_LEADER_EPOCH);
+        }
+        leaderHighWatermark = highWatermark;
+        leaderLogStartOffset = logStartOffset;
+        var origin = leadership.mode() == WriteMode.MIRRORED ? AppendOrigin.MIRROR : AppendOrigin.REPLICATION;
+        try {
+            return partition.log().stage(batches, leaderEpoch, origin, nowMs);
+        } catch (StorageException e) {
+            return partition.rejected(ErrorCode.KAFKA_STORAGE_ERROR);
+        }
+    }
+
+    /** Applies the leader's high watermark and log start offset, but not beyond the end of this log. */
+    void takeLeaderOffsets() {
+        var log = partition.log();
+        if (log.advanceHighWatermark(leaderHighWatermark)) {
+            partition.waiters().advanced(0, Waiters.ANY_NUMBER, Waiters.ANY_NUMBER);
+        }
+        var view = log.view();
+        if (leaderLogStartOffset > view.logStartOffset() && leaderLogStartOffset <= view.highWatermark()) {
+            try {
+                log.advanceLogStart(leaderLogStartOffset);
+            } catch (StorageException e) {
+                LOG.debug(
+                        "The log start offset of {} cannot be raised and stays at {}",
+                        partition,
+                        view.logStartOffset(),
+                        e);
+            }
+        }
+    }
+
+    /** Called in a new leader epoch. After an unclean election, the offsets may belong to other records. */
+    void forgetLeaderOffsets() {
+        leaderHighWatermark = 0;
+        leaderLogStartOffset = 0;
+    }
+
+    /**
+     * Truncates the log to an offset, because it diverges from the leader's log.
+     *
+     * @param done called once on the worker: with null if the log is truncated or this broker leads the partition now, or
+     *     with the reason why not
+     */
+    public void truncateTo(long offset, Consumer<String> done) {
+        cut(offset, () -> partition.log().truncateTo(offset, nowMs()), done);
+    }
+
+    /**
+     * Deletes all records, and restarts the log at another offset, because the leader has none of these records.
+     *
+     * @param done like that of {@link #truncateTo}
+     */
+    public void restartAt(long offset, Consumer<String> done) {
+        cut(0, () -> partition.log().truncateFullyAndStartAt(offset, nowMs()), done);
+    }
+
+    private long nowMs() {
+        return partition.clock().nowMs();
+    }
+
+    private interface Cut {
+        void make() throws StorageException;
+    }
+
+    private void cut(long fromOffset, Cut cut, Consumer<String> done) {
+        partition.worker().assertOwner();
+        partition.worker().runLast(() -> {
+            String refusal = "an unexpected failure";
+            try {
+                // This broker may have become the leader at the end of the same drain.
+                var leadership = partition.leadership();
+                if (!leadership.local()) {
+                    // The epochs of a copy lie far below those of its leaders, although no metadata was restored.
+                    if (leadership.epoch() - leadership.firstEpoch() >= AbandonedRecords.EPOCH_GAP) {
+                        AbandonedRecords.keep(partition.log(), fromOffset, leadership.epoch());
+                    }
+                    cut.make();
+                }
+                refusal = null;
+            } catch (StorageException e) {
+                refusal = e.getMessage();
+            } finally {
+                done.accept(refusal);
+            }
+        });
+    }
+}

@@ -1,0 +1,85 @@
+package io.barnabas.broker.quota;
+
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.barnabas.broker.quota.QuotaRules.Rule;
+import io.barnabas.metadata.image.QuotaEntity;
+
+/** The rules and the pots of one type of quota. Any thread. */
+final class QuotaUsages {
+    private static final int MAX_NAME_CHARS = 100;
+
+    private final QuotaType type;
+    private final QuotaWindows windows;
+    private final Supplier<QuotaUsage> fresh;
+    private final RecentlyUsed<Owner, QuotaUsage> ofKnown = new RecentlyUsed<>();
+    /**
+     * Kept apart, so that invented client ids cannot push out the pot of a user. Losing one of these gives a client no
+     * more than a new id does.
+     */
+    private final RecentlyUsed<Owner, QuotaUsage> ofInvented = new RecentlyUsed<>();
+
+    private volatile QuotaRules rules;
+
+    /** A client's limit, and the pot that is measured against it. */
+    record Share(double limit, QuotaUsage pot) {}
+
+    /** Comparable, so that names with equal hash codes do not slow the map down. An empty name stands for all. */
+    private record Owner(String user, String clientId) implements Comparable<Owner> {
+        @Override
+        public int compareTo(Owner other) {
+            int byUser = user.compareTo(other.user);
+            return byUser != 0 ? byUser : clientId.compareTo(other.clientId);
+        }
+    }
+
+    QuotaUsages(QuotaType type, QuotaWindows windows, LongSupplier nowMs) {
+        this.type = type;
+        this.windows = windows;
+        this.fresh = () -> new QuotaUsage(windows, nowMs);
+        this.rules = new QuotaRules(type, Map.of());
+    }
+
+    QuotaWindows windows() {
+        return windows;
+    }
+
+    void use(Map<QuotaEntity, Map<String, Double>> quotas) {
+        rules = new QuotaRules(type, quotas);
+        if (rules.isEmpty()) {
+            ofKnown.clear();
+            ofInvented.clear();
+        }
+    }
+
+    boolean hasRules() {
+        return !rules.isEmpty();
+    }
+
+    int size() {
+        return ofKnown.size() + ofInvented.size();
+    }
+
+    /** Infinite for a client without this quota. */
+    double limit(String user, String clientId) {
+        Rule rule = rules.find(user, clientId);
+        return rule == null ? Double.POSITIVE_INFINITY : rule.limit();
+    }
+
+    /** Null for a client without this quota. */
+    Share share(String user, String clientId) {
+        Rule rule = rules.find(user, clientId);
+        if (rule == null) {
+            return null;
+        }
+        var owner = new Owner(rule.perUser() ? user : "", rule.perClientId() ? shortened(clientId) : "");
+        return new Share(rule.limit(), (rule.forAnyClientId() ? ofInvented : ofKnown).get(owner, fresh));
+    }
+
+    /** A client id may have 32 KiB. */
+    private static String shortened(String name) {
+        return name.length() <= MAX_NAME_CHARS ? name : name.substring(0, MAX_NAME_CHARS) + name.hashCode();
+    }
+}

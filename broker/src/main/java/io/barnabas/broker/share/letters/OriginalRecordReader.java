@@ -1,0 +1,110 @@
+package io.barnabas.broker.share.letters;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.record.CorruptRecordsException;
+import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.record.RecordCursor;
+import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.log.ReadIsolation;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds records in a log by ascending offsets. It reads the disk. For one thread. */
+final class OriginalRecordReader implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginalRecordReader.class);
+    private static final int CHUNK_BYTES = 64 << 10;
+    /** A small batch may unpack to gigabytes. */
+    private static final long MAX_RECORD_BYTES =
+            Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 32);
+
+    private final PartitionLog log;
+    private final RecordBatch batch = new RecordBatch();
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private int position;
+    /** The offset after the batch that was opened last. */
+    private long nextOffset;
+    /** Null while no batch is open. */
+    private RecordCursor cursor;
+
+    private long cursorOffset;
+    private boolean unreadable;
+
+    OriginalRecordReader(PartitionLog log) {
+        this.log = log;
+    }
+
+    /** Returns a cursor at the record, valid until the next call; null if the record is gone or cannot be read. */
+    RecordCursor find(long offset) {
+        try {
+            while (!unreadable && (cursor != null || open(Math.max(offset, nextOffset)))) {
+                if (advanceTo(offset)) {
+                    return cursorOffset == offset ? cursor : null;
+                }
+                close();
+            }
+        } catch (IOException | CorruptRecordsException e) {
+            LOG.warn(
+                    "Dead letters for {} from offset {} may lack key and value, which cannot be read: {}",
+                    log.partition(),
+                    offset,
+                    e.toString());
+            // After a bad batch, the next one may be good.
+            unreadable = cursor == null;
+            close();
+        }
+        return null;
+    }
+
+    private boolean advanceTo(long offset) {
+        while (cursorOffset < offset) {
+            cursor.limitHeap(MAX_RECORD_BYTES);
+            if (batch.isControl() || !cursor.advance()) {
+                return false;
+            }
+            cursorOffset = cursor.offset();
+        }
+        return true;
+    }
+
+    /** Opens the first batch that ends at this offset or later. */
+    private boolean open(long offset) throws IOException {
+        if (openInChunk(offset)) {
+            return true;
+        }
+        var result = log.read(offset, CHUNK_BYTES, ReadIsolation.HIGH_WATERMARK, true);
+        if (result.error() != ErrorCode.NONE) {
+            return false;
+        }
+        chunk = ByteBuffer.allocate(result.records().sizeBytes());
+        result.copyTo(chunk);
+        chunk.flip();
+        position = 0;
+        return openInChunk(offset);
+    }
+
+    private boolean openInChunk(long offset) {
+        while (chunk.limit() - position >= RecordBatch.HEADER_SIZE_BYTES
+                && RecordBatch.statedSizeBytes(chunk, position) <= chunk.limit() - position) {
+            batch.wrap(chunk, position);
+            position += batch.sizeBytes();
+            if (batch.lastOffset() >= offset) {
+                nextOffset = batch.nextOffset();
+                cursor = batch.cursor();
+                cursorOffset = -1;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void close() {
+        if (cursor != null) {
+            cursor.close();
+            cursor = null;
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.barnabas.broker.web;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.http.HttpCall;
+import io.barnabas.broker.request.ClientPrincipal;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out as whom the page reads for a visitor. The page has no rights of its own: each HTTP request logs in at the
+ * brokers with the visitor's credentials, and they decide. Any thread.
+ */
+final class VisitorAuthenticator {
+    /** The page's script sends this header with every request. Scripts of other sites cannot. */
+    static final String SESSION = "X-Barnabas-Session";
+
+    private static final Logger LOG = LoggerFactory.getLogger(VisitorAuthenticator.class);
+    private static final String ANYBODY = "*";
+
+    private final Site site;
+    private final PageAccess access;
+    private final VisitorSessions sessions = new VisitorSessions(System::nanoTime);
+
+    VisitorAuthenticator(Site site) {
+        this.site = site;
+        access = site.access();
+    }
+
+    /**
+     * The security of the visitor's connections.
+     *
+     * @throws ApiException with SASL_AUTHENTICATION_FAILED if the visitor must log in, and with SECURITY_DISABLED if
+     *     that would not help
+     */
+    ClientSecurity admit(HttpCall visitor) {
+        refuseIfClosed();
+        if (access.mechanisms().isEmpty()) {
+            refuseIfAddressMatters(visitor, ClientPrincipal.ANONYMOUS.name());
+            return access.tls().get();
+        }
+        var login = sessions.use(visitor.header(SESSION)).orElseGet(() -> verify(visitor));
+        refuseIfUnsigned(visitor, login.credentials());
+        refuseIfAddressMatters(visitor, login.credentials().user());
+        return login.credentials().over(access.tls().get(), login.mechanism());
+    }
+
+    /** Returns the token of a new session. */
+    String logIn(HttpCall visitor) {
+        refuseIfClosed();
+        return sessions.begin(verify(visitor));
+    }
+
+    void logOut(HttpCall visitor) {
+        sessions.end(visitor.header(SESSION));
+    }
+
+    /** What the login form asks for. */
+    List<String> accepted() {
+        return access.mechanisms().stream()
+                .map(mechanism -> mechanism.equals(PageListener.BY_TOKEN) ? "token" : "password")
+                .distinct()
+                .toList();
+    }
+
+    private void refuseIfClosed() {
+        access.whyClosed().get().ifPresent(why -> {
+            throw new ApiException(ErrorCode.SECURITY_DISABLED, why);
+        });
+    }
+
+    private VisitorSessions.Login verify(HttpCall visitor) {
+        var credentials = VisitorCredentials.of(visitor.header("Authorization"))
+                .orElseThrow(() -> new ApiException(ErrorCode.SASL_AUTHENTICATION_FAILED, "Log in as a Kafka user."));
+        refuseIfUnsigned(visitor, credentials);
+        for (var mechanism : likelyFirst(credentials.user())) {
+            if (credentials.suit(mechanism)
+                    && isAccepted(credentials.over(access.tls().get(), mechanism))) {
+                return new VisitorSessions.Login(credentials, mechanism);
+            }
+        }
+        if (access.mechanisms().stream().anyMatch(credentials::suit)) {
+            // The broker's own line has the address of this node. Its delay limits how many lines there can be.
+            LOG.info("Failed authentication on the web UI from {}, with {}", visitor.from(), forLog(credentials));
+        }
+        throw new ApiException(
+                ErrorCode.SASL_AUTHENTICATION_FAILED,
+                credentials.user() == null ? "The token is not accepted." : "The user or the password is wrong.");
+    }
+
+    /** A name that belongs to no user may be a password that was typed into the wrong field. */
+    private String forLog(VisitorCredentials credentials) {
+        boolean isKnown = credentials.user() == null
+                || access.mechanisms().stream()
+                        .anyMatch(mechanism -> access.hasScram().test(credentials.user(), mechanism));
+        return isKnown ? credentials.toString() : "a name that has no SCRAM password";
+    }
+
+    /** Such a listener is safe only because it is bound to loopback, and the page must not carry it further. */
+    private void refuseIfUnsigned(HttpCall visitor, VisitorCredentials credentials) {
+        if (credentials.user() == null
+                && access.mechanisms().contains(PageListener.BY_TOKEN)
+                && !RecordReaders.LOCAL.include(visitor)
+                && access.believesUnsigned().getAsBoolean()) {
+            throw new ApiException(
+                    ErrorCode.SECURITY_DISABLED,
+                    "The listener of this page believes unsigned tokens, so tokens count only on the machine of the"
+                            + " node. Set admin.page.listener.name to another listener.");
+        }
+    }
+
+    /**
+     * Each mechanism that fails counts as a failed login. None is left out, so that the time of a refusal does not tell
+     * which users exist.
+     */
+    private List<String> likelyFirst(String user) {
+        Predicate<String> isStored =
+                mechanism -> user != null && access.hasScram().test(user, mechanism);
+        return access.mechanisms().stream()
+                .sorted(Comparator.comparingInt(
+                        mechanism -> isStored.test(mechanism) ? 0 : mechanism.equals("PLAIN") ? 1 : 2))
+                .toList();
+    }
+
+    private boolean isAccepted(ClientSecurity security) {
+        try (var client = site.connect(security)) {
+            client.brokers();
+            return true;
+        } catch (ApiException e) {
+            if (e.error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * The brokers see the address of this node. A visitor from elsewhere would gain what ACLs allow only from here, and
+     * escape what they deny from there.
+     *
+     * @param user null if only the brokers know it
+     */
+    private void refuseIfAddressMatters(HttpCall visitor, String user) {
+        if (RecordReaders.LOCAL.include(visitor)) {
+            return;
+        }
+        for (var acl : access.acls().get()) {
+            if (!acl.host().equals(ANYBODY)
+                    && (user == null
+                            || acl.principal().equals("User:" + user)
+                            || acl.principal().equals("User:" + ANYBODY))) {
+                throw new ApiException(
+                        ErrorCode.SECURITY_DISABLED,
+                        "ACLs that may concern you name a host, and the brokers cannot see yours through this page."
+                                + " Open it on the machine of the node.");
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.barnabas.broker.tool.mirror.copy;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Remembers which things of one kind a sync has brought here. Only those follow when they change or vanish at the
+ * source; what the operator has made here stays. A cluster can have more ACLs than a mirror has notes, so the notes
+ * hold short hashes, many in each.
+ */
+final class ImportedEntries {
+    private static final int HASH_BYTES = 8;
+    private static final int NOTE_DIGITS = 2;
+    private static final int VERSION_DIGITS = 8;
+
+    private final String prefix;
+    private final Map<String, SortedSet<String>> hashes = new TreeMap<>();
+    private final Set<String> changed = new TreeSet<>();
+
+    ImportedEntries(String kind, Map<String, String> notes) {
+        prefix = MirrorNoteKind.SYNCED.keyFor(kind + ".");
+        notes.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                hashes.put(key, new TreeSet<>(List.of(value.split(" "))));
+            }
+        });
+    }
+
+    boolean isEmpty() {
+        return hashes.isEmpty();
+    }
+
+    /** The parts of an identity may be null. */
+    boolean contains(List<?> identity) {
+        var hash = hash(identity);
+        return hashes.containsKey(note(hash)) && hashes.get(note(hash)).contains(hash.substring(NOTE_DIGITS));
+    }
+
+    void add(List<?> identity) {
+        var hash = hash(identity);
+        if (hashes.computeIfAbsent(note(hash), key -> new TreeSet<>()).add(hash.substring(NOTE_DIGITS))) {
+            changed.add(note(hash));
+        }
+    }
+
+    /** Whether {@link #setVersions} has noted this version of a thing. */
+    boolean hasVersion(List<?> identity, List<?> version) {
+        var hash = hash(identity);
+        return hashes.containsKey(note(hash)) && hashes.get(note(hash)).contains(entry(hash, version));
+    }
+
+    /** Notes versions of a thing that changes. If one of them is new, all others of that thing are forgotten. */
+    void setVersions(List<?> identity, List<? extends List<?>> versions) {
+        var hash = hash(identity);
+        var entries = versions.stream().map(version -> entry(hash, version)).toList();
+        var noted = hashes.computeIfAbsent(note(hash), key -> new TreeSet<>());
+        if (!noted.containsAll(entries)) {
+            var rest = hash.substring(NOTE_DIGITS);
+            noted.subSet(rest, rest + Character.MAX_VALUE).clear();
+            noted.addAll(entries);
+            changed.add(note(hash));
+        }
+    }
+
+    private static String entry(String hash, List<?> version) {
+        return hash.substring(NOTE_DIGITS) + hash(version).substring(0, VERSION_DIGITS);
+    }
+
+    /** Forgets all others, so that they count as the operator's if they are ever made here again. */
+    void retain(Stream<? extends List<?>> identities) {
+        var kept = identities.map(ImportedEntries::hash).collect(Collectors.toSet());
+        hashes.forEach((key, rests) -> {
+            if (rests.removeIf(rest -> !kept.contains(key.substring(prefix.length()) + rest))) {
+                changed.add(key);
+            }
+        });
+    }
+
+    /** Call this before a thing is made and after it is removed, so that a killed sync leaves none unremembered. */
+    void save(MirrorClusters migration) {
+        Map<String, String> notes = new TreeMap<>();
+        changed.forEach(key -> notes.put(key, hashes.get(key).isEmpty() ? null : String.join(" ", hashes.get(key))));
+        migration.note(notes);
+        changed.clear();
+    }
+
+    private String note(String hash) {
+        return prefix + hash.substring(0, NOTE_DIGITS);
+    }
+
+    private static String hash(List<?> identity) {
+        try {
+            var digest = MessageDigest.getInstance("SHA-256");
+            for (var part : identity) {
+                digest.update((part == null ? "-" : part.toString().length() + ":" + part).getBytes(UTF_8));
+            }
+            return HexFormat.of().formatHex(digest.digest(), 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every Java has SHA-256.", e);
+        }
+    }
+}

@@ -1,0 +1,261 @@
+package io.barnabas.broker.tool.mirror.copy;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+import io.barnabas.broker.client.RetryWindow;
+import io.barnabas.broker.tool.mirror.HaltReason;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
+import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.mirror.MirrorTopicState;
+
+/** Copies all that brokers do not: new topics and partitions, configs, ACLs, quotas, users and group offsets. */
+public final class MirrorSync {
+    private static final long SPREAD_MS = 10_000;
+
+    private final MirrorClusters migration;
+    private final ScramPasswordFile passwords;
+
+    public MirrorSync(MirrorClusters migration) {
+        this(migration, ScramPasswordFile.NONE);
+    }
+
+    public MirrorSync(MirrorClusters migration, ScramPasswordFile passwords) {
+        this.migration = migration;
+        this.passwords = passwords;
+    }
+
+    /**
+     * Syncs some topics, and what belongs to no topic. A step that fails is a problem of the report.
+     *
+     * @throws ApiException if there is no mirror, or if a cluster cannot be reached
+     */
+    public SyncReport all(TopicChoice choice) {
+        return all(choice, new SyncReport());
+    }
+
+    SyncReport all(TopicChoice choice, SyncReport report) {
+        return all(choice, Optional.empty(), report);
+    }
+
+    /** Like {@link #all}, for a start that has planned its new copies itself. */
+    void with(NewCopies planned, SyncReport report) {
+        all(TopicChoice.ALL, Optional.of(planned), report);
+    }
+
+    private SyncReport all(TopicChoice choice, Optional<NewCopies> planned, SyncReport report) {
+        var before = MirrorClusters.existing(migration.stateWithNotes());
+        var source = migration.source();
+        var originals = new SourceTopicListing(source.metadata(null));
+        var settings = new TargetSettings(migration.target());
+        var pattern = TopicChoice.of(before.newest().topicPattern());
+        var taken = namesHere(migration);
+        var isNew = isNew(before);
+        var wanted = originals.withoutCopy(before, choice);
+        if (!choice.isAll()
+                && wanted.isEmpty()
+                && before.topics().stream().map(MirrorTopic::name).noneMatch(choice::matches)) {
+            throw SyncPhrases.refusal("No topic of the mirror matches \"" + choice.text() + "\".");
+        }
+        // Rights come first: the ACLs of a new topic may deny what a broader one allows.
+        boolean hasAcls = true;
+        if (isMirroring(before) || !taken.containsAll(wanted)) {
+            Predicate<String> follows = topic -> before.topic(topic) == null
+                    ? pattern.matches(topic) && !taken.contains(topic) && isNew.test(topic)
+                    : isMirrored(before.topic(topic));
+            hasAcls = step("ACLs", report, () -> new AclSync(migration, report).run(before, follows));
+            step("Quotas", report, () -> new QuotaSync(migration, report).run(before));
+        }
+        step("Users", report, () -> new UserSync(migration, report).run(before, passwords));
+        report.warnOfOwnUser();
+        if (hasAcls) {
+            step(
+                    "New topics",
+                    report,
+                    () -> planned.ifPresentOrElse(
+                            copies -> copies.add(migration),
+                            () -> addTopics(wanted, taken, originals, settings, before, report)));
+        } else if (!wanted.isEmpty()) {
+            report.problems().add("These new topics wait for their ACLs: " + SyncPhrases.some(wanted) + ".");
+        }
+        var copies = intactCopies(before, choice, originals, report);
+        step("New partitions", report, () -> addPartitions(copies, originals, report));
+        step("Configs", report, () -> new ConfigSync(migration, report).run(copies, settings.topicDefaults()));
+        step("Group offsets", report, () -> {
+            var state = report.hasChanged() ? awaitBrokers(migration) : migration.state();
+            new OffsetSync(migration, report, state.turn()).run(copying(state, choice::matches), false);
+            if (report.problems().isEmpty()
+                    && state.topics().stream().map(MirrorTopic::name).allMatch(choice::matches)) {
+                LastSync.record(migration, report.heldBack().size());
+            }
+        });
+        return report;
+    }
+
+    /**
+     * Copies only the offsets of groups, on those of the topics that are still being copied.
+     *
+     * @param turn read before this call
+     * @param alsoUnchanged for the last sync, when the source is quiet: it waits for open transactions, commits all
+     *     offsets again, and takes back those that the source has deleted
+     */
+    public SyncReport groupOffsets(Collection<String> topics, long turn, boolean alsoUnchanged) {
+        var report = new SyncReport();
+        var copies = copying(MirrorClusters.existing(migration.state()), Set.copyOf(topics)::contains);
+        new OffsetSync(migration, report, turn).run(copies, alsoUnchanged);
+        return report;
+    }
+
+    /** Returns whether the step has come to its end. */
+    private boolean step(String what, SyncReport report, Runnable step) {
+        if (migration.clock().isInterrupted()) {
+            throw SyncPhrases.refusal("The sync was interrupted.");
+        }
+        migration.output().progress(what + " ...");
+        try {
+            step.run();
+            return true;
+        } catch (ApiException e) {
+            report.problems().add(what + " are not synced: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Once all topics have left the source, it may be taken apart, and that must not take rights away here. */
+    private static boolean isMirroring(MirrorState state) {
+        return (state.topics().isEmpty() && state.deletedTopics().isEmpty())
+                || state.topics().stream().anyMatch(MirrorSync::isMirrored);
+    }
+
+    /** A topic that has left the source is not new after it was deleted here, as by a reset of Kafka Streams. */
+    static Predicate<String> isNew(MirrorState withNotes) {
+        var deleted = withNotes.deletedTopics();
+        return name -> withNotes.topic(name) == null && !deleted.containsKey(name);
+    }
+
+    static boolean isMirrored(MirrorTopic topic) {
+        return isCopying(topic) || topic.state() == MirrorTopicState.STOPPED.code();
+    }
+
+    private static boolean isCopying(MirrorTopic topic) {
+        return topic.state() == MirrorTopicState.COPYING.code();
+    }
+
+    static boolean isStillCopying(MirrorState now, MirrorTopic copy) {
+        var topic = now.topic(copy.name());
+        return topic != null && topic.topicId().equals(copy.topicId()) && isCopying(topic);
+    }
+
+    private static List<MirrorTopic> copying(MirrorState state, Predicate<String> names) {
+        return state.topics().stream()
+                .filter(topic -> isCopying(topic) && names.test(topic.name()))
+                .toList();
+    }
+
+    static Set<String> namesHere(MirrorClusters migration) {
+        return migration.target().metadata(null).topics().stream()
+                .map(MetadataResponseTopic::name)
+                .collect(Collectors.toSet());
+    }
+
+    private void addTopics(
+            List<String> wanted,
+            Set<String> taken,
+            SourceTopicListing originals,
+            TargetSettings settings,
+            MirrorState state,
+            SyncReport report) {
+        if (wanted.isEmpty()) {
+            return;
+        }
+        var clashes = clashes(migration, wanted, taken);
+        if (!clashes.isEmpty()) {
+            report.problems().add(clash(clashes));
+        }
+        var topics = wanted.stream()
+                .filter(name -> !taken.contains(name))
+                .map(originals::get)
+                .filter(Objects::nonNull)
+                .toList();
+        new NewCopies(migration.source(), topics, settings, NewCopies.chosenReplicas(state), report).add(migration);
+    }
+
+    /** The names that other topics have here. Another command may have added some to the mirror just now. */
+    static List<String> clashes(MirrorClusters migration, List<String> wanted, Set<String> taken) {
+        var state = migration.state();
+        return wanted.stream()
+                .filter(name -> taken.contains(name) && state.topic(name) == null)
+                .toList();
+    }
+
+    static String clash(List<String> names) {
+        return "These topics of the source exist here already: " + SyncPhrases.some(names)
+                + ". Delete them here, or leave them out with \"barnabas mirror start --topics\".";
+    }
+
+    private static List<MirrorTopic> intactCopies(
+            MirrorState state, TopicChoice choice, SourceTopicListing originals, SyncReport report) {
+        var copies =
+                copying(state, choice::matches).stream().collect(Collectors.partitioningBy(originals::hasOriginalOf));
+        var stopped = state.topics().stream()
+                .filter(topic -> choice.matches(topic.name()) && isMirrored(topic) && !isCopying(topic))
+                .collect(Collectors.partitioningBy(HaltReason::explains));
+        leaveOut(copies.get(false), "their originals are gone", report);
+        leaveOut(stopped.get(false), "their copies have stopped", report);
+        leaveOut(stopped.get(true), "\"mirror detach\" or a forced cut-over is making them writable", report);
+        return copies.get(true);
+    }
+
+    private static void leaveOut(List<MirrorTopic> topics, String why, SyncReport report) {
+        if (!topics.isEmpty()) {
+            report.warnings()
+                    .add("These topics are not synced, because " + why + ": "
+                            + SyncPhrases.some(
+                                    topics.stream().map(MirrorTopic::name).toList())
+                            + ". \"barnabas mirror status\" says more.");
+        }
+    }
+
+    private void addPartitions(List<MirrorTopic> copies, SourceTopicListing originals, SyncReport report) {
+        Map<String, Integer> counts = new HashMap<>();
+        List<MirrorTopicChange> changes = new ArrayList<>();
+        for (var copy : copies) {
+            var change = NewCopies.of(originals.get(copy.name()))
+                    .topicId(copy.topicId())
+                    .sourceTopicId(copy.sourceTopicId());
+            if (change.partitionCount() > copy.partitionCount()) {
+                counts.put(copy.name(), change.partitionCount() - copy.partitionCount());
+                changes.add(change);
+            }
+        }
+        NewCopies.send(migration, MirrorAction.ADD_TOPICS, changes, report)
+                .forEach(change -> report.count(Copied.PARTITIONS, counts.get(change.name())));
+    }
+
+    /** Waits a while until all brokers know what has changed: a coordinator refuses offsets on an unknown topic. */
+    static MirrorState awaitBrokers(MirrorClusters migration) {
+        var attempts = new RetryWindow(migration.clock(), SPREAD_MS);
+        var state = migration.state();
+        long revision = state.newest().revision();
+        while (state.brokers().values().stream().anyMatch(broker -> broker.revision() < revision)
+                && attempts.another()) {
+            state = migration.state();
+        }
+        return state;
+    }
+}

@@ -1,0 +1,80 @@
+package io.barnabas.broker.tool.security;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/** Creates secrets, and files that only their owner can read. */
+public final class SecretFiles {
+    private static final int RANDOM_BYTES = 16;
+
+    private SecretFiles() {}
+
+    /** A password that needs no quoting in any file or shell. */
+    public static String generate() {
+        var bytes = new byte[RANDOM_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    /** Creates or replaces a file. Nobody else can read it at any moment. */
+    public static void write(Path file, String text) throws IOException {
+        try (var draft = draft(file, text)) {
+            draft.publish();
+        }
+    }
+
+    /** Writes the text beside the file, so that only a rename is left to do. */
+    public static Draft draft(Path file, String text) throws IOException {
+        var target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        var draft = new Draft(Files.createTempFile(target.getParent(), ".barnabas", ".new", ownerOnly), target);
+        try {
+            Files.writeString(draft.temporary, text);
+        } catch (IOException e) {
+            draft.close();
+            throw e;
+        }
+        return draft;
+    }
+
+    /** Creates a folder, or closes an existing one to everybody else. */
+    public static Path folder(Path folder) throws IOException {
+        Files.createDirectories(folder);
+        return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /** A file that is written but does not have its name yet. Closing it earlier deletes it. */
+    public static final class Draft implements AutoCloseable {
+        private final Path temporary;
+        private final Path target;
+        private boolean isKept;
+
+        private Draft(Path temporary, Path target) {
+            this.temporary = temporary;
+            this.target = target;
+        }
+
+        public void publish() throws IOException {
+            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        /** Leaves the file under its temporary name, and returns that; none if it has been published. */
+        public Optional<Path> keep() {
+            isKept = true;
+            return Optional.of(temporary).filter(Files::exists);
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (!isKept) {
+                Files.deleteIfExists(temporary);
+            }
+        }
+    }
+}

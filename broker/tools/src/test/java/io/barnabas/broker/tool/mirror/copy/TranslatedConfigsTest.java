@@ -1,0 +1,138 @@
+package io.barnabas.broker.tool.mirror.copy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class TranslatedConfigsTest {
+    private static final String NO_LIMIT = Long.toString(Long.MAX_VALUE);
+    private static final Map<String, String> DEFAULTS = TopicConfigTranslator.builtInDefaults();
+
+    /** Takes "key=value" for what a topic sets, and "key~value" for a default. Retention has Kafka's defaults. */
+    private static List<DescribeConfigsResourceResult> described(String... configs) {
+        Map<String, DescribeConfigsResourceResult> all = new TreeMap<>();
+        Stream.concat(Stream.of("retention.ms~604800000", "retention.bytes~-1"), Stream.of(configs))
+                .forEach(config -> {
+                    var parts = config.split("[=~]", 2);
+                    all.put(
+                            parts[0],
+                            new DescribeConfigsResourceResult()
+                                    .name(parts[0])
+                                    .value(parts[1])
+                                    .configSource((byte) (config.contains("=") ? 1 : 5)));
+                });
+        return List.copyOf(all.values());
+    }
+
+    private static TranslatedConfigs translate(String... configs) {
+        return TopicConfigTranslator.translate(described(configs), DEFAULTS);
+    }
+
+    @Test
+    void setsOverridesAndTheDefaultsThatDiffer() {
+        assertEquals(
+                Map.of("retention.ms", "-1", "segment.ms", "604800000"),
+                translate(
+                                "retention.ms~-1",
+                                "segment.ms=604800000",
+                                "cleanup.policy~delete",
+                                "min.cleanable.dirty.ratio~0.50")
+                        .configs());
+    }
+
+    @Test
+    void setsAllIfOurDefaultsAreUnknown() {
+        assertEquals(
+                Map.of("retention.ms", "604800000", "retention.bytes", "-1"),
+                TopicConfigTranslator.translate(described(), Map.of()).configs());
+    }
+
+    @Test
+    void listsWhatItLeavesOut() {
+        var translation = translate(
+                "leader.replication.throttled.replicas=0:1",
+                "confluent.placement.constraints={}",
+                "message.format.version=2.8",
+                "remote.storage.enable=true",
+                "local.retention.ms=1000",
+                "compression.type=brotli",
+                "vendor.default~1");
+        assertEquals(Map.of(), translation.configs());
+        assertEquals(6, translation.leftOut().size(), translation::toString);
+    }
+
+    @Test
+    void adaptsValuesOfOldReleases() {
+        var translation = translate("segment.bytes=1024", "retention.ms~-3600000", "cleanup.policy=compact, compact");
+        assertEquals(
+                Map.of("segment.bytes", "1048576", "retention.ms", "-1", "cleanup.policy", "compact"),
+                translation.configs());
+        assertEquals(translation.configs().keySet(), translation.adapted().keySet());
+    }
+
+    @Test
+    void theOldLimitOfTimestampsBecomesTheTwoNewOnes() {
+        var before = "message.timestamp.before.max.ms";
+        var after = "message.timestamp.after.max.ms";
+        assertEquals(
+                Map.of(after, NO_LIMIT),
+                translate("message.timestamp.difference.max.ms~" + NO_LIMIT).configs());
+        assertEquals(
+                Map.of(before, "5", after, "5"),
+                translate("message.timestamp.difference.max.ms=5").configs());
+        assertEquals(
+                Map.of(before, "5", after, "7"),
+                translate("message.timestamp.difference.max.ms=5", before + "~" + NO_LIMIT, after + "=7")
+                        .configs());
+    }
+
+    @Test
+    void keepsRecordsForEverIfTheSourceHidesItsRetention() {
+        assertEquals(
+                Map.of("retention.ms", "-1"),
+                TopicConfigTranslator.translate(List.of(), DEFAULTS).configs());
+    }
+
+    private static String differences(
+            List<DescribeConfigsResourceResult> theirs, List<DescribeConfigsResourceResult> ours) {
+        return ConfigSync.differences(theirs, ours, DEFAULTS).entrySet().stream()
+                .map(change -> change.getKey() + "=" + change.getValue())
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void aSyncChangesOnlyWhatBehavesDifferently() {
+        assertEquals("segment.ms=5", differences(described("segment.ms=5"), copy("segment.ms=6")));
+        assertEquals("segment.ms=null", differences(described("segment.ms~604800000"), copy("segment.ms=6")));
+        assertEquals("", differences(described("segment.ms~604800000"), copy("segment.ms=604800000")));
+        assertEquals(
+                "",
+                differences(
+                        described("leader.replication.throttled.replicas~"),
+                        copy("durability=fsync", "leader.replication.throttled.replicas=0:1")));
+    }
+
+    private static List<DescribeConfigsResourceResult> copy(String... configs) {
+        return described(Stream.concat(Stream.of("retention.ms=604800000", "retention.bytes=-1"), Stream.of(configs))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void whatRemovesRecordsIsSetEvenIfItEqualsOurDefault() {
+        assertEquals(
+                "cleanup.policy=delete retention.bytes=-1 retention.ms=604800000",
+                differences(described("cleanup.policy~delete", "delete.retention.ms~86400000"), described()));
+        assertEquals(
+                "cleanup.policy=compact delete.retention.ms=86400000 min.compaction.lag.ms=0",
+                differences(
+                        described("cleanup.policy=compact", "delete.retention.ms~86400000", "min.compaction.lag.ms~0"),
+                        copy()));
+    }
+}
