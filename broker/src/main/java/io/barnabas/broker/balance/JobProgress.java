@@ -13,8 +13,14 @@ import io.barnabas.protocol.move.EnumCodes;
  * @param bytesPerSecond their throttle; 0 if the job waits for the reassignments of others
  */
 record JobProgress(
-        int jobId, int movesLeft, long bytesCopied, long bytesLeft, long bytesPerSecond, List<String> notices) {
-    static final JobProgress NONE = new JobProgress(0, 0, 0, 0, 0, List.of());
+        int jobId,
+        int movesDone,
+        int movesLeft,
+        long bytesCopied,
+        long bytesLeft,
+        long bytesPerSecond,
+        List<String> notices) {
+    static final JobProgress NONE = new JobProgress(0, 0, 0, 0, 0, 0, List.of());
 
     DescribeMoveJobResponse describe(MetadataImage image) {
         var job = image.moves().job();
@@ -34,7 +40,8 @@ record JobProgress(
                         .reason(obstacle.reason())));
         if (job.id() == jobId) {
             response.notices(notices);
-            if (job.isRunning()) {
+            // Otherwise a move that has just finished would count as done and as left.
+            if (job.isRunning() && job.movesDone() == movesDone) {
                 response.movesLeft(movesLeft)
                         .bytesDone(job.bytesDone() + bytesCopied)
                         .bytesLeft(bytesLeft)

@@ -362,6 +362,7 @@ final class JobRules {
         var ahead = batches.stream().flatMap(List::stream).toList();
         return new JobProgress(
                 id,
+                job().movesDone(),
                 watched.isEmpty() ? 0 : watched.size() + ahead.size(),
                 watched.stream().mapToLong(progress::bytesCopied).sum(),
                 watched.stream().mapToLong(progress::bytesLeft).sum()

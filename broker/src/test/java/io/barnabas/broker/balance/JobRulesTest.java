@@ -60,6 +60,14 @@ class JobRulesTest {
     }
 
     @Test
+    void aMoveThatHasJustFinishedIsCountedOnce() {
+        beginOneMove();
+        assertEquals(1, world.job().movesLeft());
+        world.apply(world.moves().job().toRecord().movesDone(1));
+        assertEquals(0, world.job().movesLeft());
+    }
+
+    @Test
     void aPausedJobOnlyFinishesItsMoves() {
         create(2, 120, 1);
         world.submit(MoveTask.replicate(List.of(), 2));

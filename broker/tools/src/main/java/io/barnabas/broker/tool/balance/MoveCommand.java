@@ -11,6 +11,7 @@ import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.client.MoveJobAdmin;
 import io.barnabas.broker.logging.SignalLog;
 import io.barnabas.broker.planner.ReassignmentPlan;
+import io.barnabas.broker.text.Size;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.ApiException;
@@ -86,7 +87,7 @@ public final class MoveCommand {
             }
             if (submitted.get().movesUnderWay() > 0) {
                 report.notice("Continuing " + MoveReport.count(submitted.get().movesUnderWay(), "move")
-                        + " of an earlier command.");
+                        + " of an earlier command, at " + new Size(rate) + "/s for each broker.");
             }
             try {
                 return watch(submitted.get().jobId());

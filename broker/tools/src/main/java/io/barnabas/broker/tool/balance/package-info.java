@@ -1,2 +1,2 @@
-/** Carries out the planner's plans, for {@code cluster balance}, {@code cluster remove} and {@code topic replicate}. */
+/** The commands that move replicas: they show a plan, submit a job to the controller, and watch it. */
 package io.barnabas.broker.tool.balance;
