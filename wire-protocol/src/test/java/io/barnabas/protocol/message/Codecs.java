@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.Message;
 import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
@@ -27,6 +28,14 @@ final class Codecs {
 
         Message create() throws ReflectiveOperationException {
             return type.getConstructor().newInstance();
+        }
+
+        boolean isOwn() {
+            try {
+                return create() instanceof ApiMessage message && message.apiKey() >= 1_000;
+            } catch (ReflectiveOperationException e) {
+                throw new AssertionError(e);
+            }
         }
 
         Message read(WireReader reader, short version) throws ReflectiveOperationException {
@@ -70,14 +79,13 @@ final class Codecs {
                 .toURI());
         try (Stream<Path> files = Files.walk(classes)) {
             return files.map(file -> classes.relativize(file).toString())
-                    .filter(name -> name.matches(
-                            "io/barnabas/protocol/(message|metadata|coordinator)/(?!ApiKey\\.)\\w+\\.class"))
                     .filter(
-                            name -> !name.matches(
-                                    ".*/(RaftMessage|ForwardToController|MetadataFeed|NodeReport|FullLogDirs|AbandonHistory|CompactionProgress|DiskUsage|StrayLogs|RestoreTopic|(Alter|Describe)MoveJob|(Alter|Describe|Stop)Mirror)(Request|Response)\\.class"))
+                            name -> name.matches(
+                                    "io/barnabas/protocol/(message|metadata|coordinator)/(?!(ApiKey|MetadataRecordTypes)\\.)\\w+\\.class"))
                     .map(name -> name.replace('/', '.').replaceAll("\\.class$", ""))
                     .map(Codecs::load)
                     .map(Codec::new)
+                    .filter(codec -> !codec.isOwn())
                     .sorted(Comparator.comparing(Codec::toString))
                     .toList();
         }
