@@ -1,5 +1,7 @@
 package io.barnabas.broker.simulation;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -17,8 +19,8 @@ final class UnexpectedFailures extends Handler implements AutoCloseable {
 
     private static final Logger AUDIT = Logger.getLogger("kafka.authorizer.logger");
 
-    /** How many simulations run now. */
-    private static int open;
+    /** The simulations that run now. Unlike a count, it stays right if one is closed twice. */
+    private static final Set<UnexpectedFailures> OPEN = new HashSet<>();
 
     private final Thread simulation = Thread.currentThread();
     private Throwable first;
@@ -26,7 +28,7 @@ final class UnexpectedFailures extends Handler implements AutoCloseable {
     /** @param quiet whether to write no log */
     UnexpectedFailures(boolean quiet) {
         synchronized (BROKER) {
-            open++;
+            OPEN.add(this);
             BROKER.addHandler(this);
             BROKER.setUseParentHandlers(!quiet);
             BROKER.setLevel(quiet ? Level.SEVERE : null);
@@ -61,7 +63,7 @@ final class UnexpectedFailures extends Handler implements AutoCloseable {
     public void close() {
         synchronized (BROKER) {
             BROKER.removeHandler(this);
-            if (--open == 0) {
+            if (OPEN.remove(this) && OPEN.isEmpty()) {
                 BROKER.setUseParentHandlers(true);
                 BROKER.setLevel(null);
                 AUDIT.setLevel(null);
