@@ -2,7 +2,6 @@ package io.barnabas.metadata.controller;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.LevelRange;
@@ -21,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,11 +59,11 @@ class BarnabasVersionTest {
 
     @Test
     void raisingChangesOnlyTheLevelAndStopsEarlierReleases() {
-        assertTrue(BarnabasVersion.TYPED_RECORDS.refusal(ready).orElseThrow().contains("barnabas cluster upgrade"));
+        assertFalse(BarnabasVersion.TYPED_RECORDS.isEnabled(ready));
         var records = decider.update(ready, new UpdateFeaturesRequest().featureUpdates(List.of(to(1, UPGRADE))))
                 .records();
         assertEquals(ready.apply(BarnabasVersion.latestRecord()), ready.applyAll(records));
-        assertEquals(Optional.empty(), BarnabasVersion.TYPED_RECORDS.refusal(ready.applyAll(records)));
+        assertTrue(BarnabasVersion.TYPED_RECORDS.isEnabled(ready.applyAll(records)));
         assertTrue(records.stream().anyMatch(record -> record.apiKey() >= 1_000));
     }
 
