@@ -1,10 +1,8 @@
 package io.barnabas.broker.handler.cluster;
 
-import java.util.concurrent.CompletionStage;
-
-import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.ControllerCall;
+import io.barnabas.broker.request.ControllerCallHandler;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
@@ -18,17 +16,15 @@ import io.barnabas.protocol.message.DescribeMoveJobResponse;
  * API 1014 · DescribeMoveJob · v0, which is our own. Like ListPartitionReassignments, it names topics to all who may
  * describe the cluster.
  */
-public final class DescribeMoveJobHandler extends AbstractHandler<DescribeMoveJobRequest> {
-    private final ControllerCall<DescribeMoveJobRequest, DescribeMoveJobResponse> controller;
-
+public final class DescribeMoveJobHandler
+        extends ControllerCallHandler<DescribeMoveJobRequest, DescribeMoveJobResponse> {
     public DescribeMoveJobHandler(ControllerCall<DescribeMoveJobRequest, DescribeMoveJobResponse> controller) {
-        super(ApiKey.DESCRIBE_MOVE_JOB, Access.cluster(AclOperation.DESCRIBE), Cost.HIGH, Ordering.ONE_AT_A_TIME);
-        this.controller = controller;
-    }
-
-    @Override
-    public CompletionStage<DescribeMoveJobResponse> handle(RequestContext context, DescribeMoveJobRequest request) {
-        return controller.ask(context, request);
+        super(
+                ApiKey.DESCRIBE_MOVE_JOB,
+                Access.cluster(AclOperation.DESCRIBE),
+                Cost.HIGH,
+                Ordering.ONE_AT_A_TIME,
+                controller);
     }
 
     @Override
