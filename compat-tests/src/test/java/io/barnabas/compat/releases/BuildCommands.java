@@ -40,6 +40,12 @@ final class BuildCommands {
         return run(0, line + " --bootstrap-server " + servers);
     }
 
+    /** What a command prints without {@code --json}, whatever its exit code. */
+    String output(String line) throws IOException, InterruptedException {
+        return build.run(folder, List.of(("barnabas " + line + " --bootstrap-server " + servers).split(" ")))
+                .out();
+    }
+
     /** For a line that names its cluster itself. */
     JsonNode run(int status, String line) throws IOException, InterruptedException {
         var outcome = build.run(folder, List.of(("barnabas " + line + " --json").split(" ")));

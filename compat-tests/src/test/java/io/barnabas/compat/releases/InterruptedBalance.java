@@ -21,7 +21,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** {@code cluster balance} was killed while its moves were throttled, and has not restored the operator's throttle. */
+/**
+ * {@code cluster balance} was killed while its moves were throttled. Release 0.3.0 leaves its throttle in the configs,
+ * until a job takes over its note. A job throttles without configs.
+ */
 final class InterruptedBalance implements ReleasedState {
     /** The brokers must have this as {@code replica.fetch.max.bytes}. */
     static final int RECORD_BYTES = 20_000;
@@ -57,7 +60,9 @@ final class InterruptedBalance implements ReleasedState {
         throttlesBefore = Map.of(RATE + " of " + brokers.get(0), "987654321");
         Side.await("the operator's throttle is set", () -> throttles().equals(throttlesBefore));
         release.interrupt("cluster balance --rate 1K --yes", out -> out.contains("\"progress\""), this::isMoving);
-        Side.await("the balance has left its throttle", () -> !throttles().equals(throttlesBefore));
+        Side.await(
+                "the configs have changed only if a note says so",
+                () -> hasNote() != throttles().equals(throttlesBefore));
     }
 
     private void fillAllButTheLastBroker() throws Exception {
@@ -85,7 +90,25 @@ final class InterruptedBalance implements ReleasedState {
     public void assertIntact(BuildCommands commands) throws Exception {
         Side.await("all brokers are back", () -> brokerIds().equals(brokers));
         Side.await("the moves are under way", this::isMoving);
-        assertNotEquals(throttlesBefore, throttles(), "the moves have lost their throttle");
+        if (hasNote()) {
+            assertNotEquals(throttlesBefore, throttles(), "the moves have lost their throttle");
+        } else {
+            assertEquals(throttlesBefore, throttles());
+            var status = commands.output("cluster status");
+            assertTrue(status.contains("The job of \"barnabas cluster balance\""), status);
+            assertTrue(isMoving(), "the moves have lost their throttle");
+        }
+    }
+
+    private boolean hasNote() throws Exception {
+        var defaults = new ConfigResource(ConfigResource.Type.BROKER, "");
+        return cluster.admin()
+                        .describeConfigs(List.of(defaults))
+                        .all()
+                        .get()
+                        .get(defaults)
+                        .get("balance.note")
+                != null;
     }
 
     @Override

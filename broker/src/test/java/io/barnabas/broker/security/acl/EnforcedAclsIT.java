@@ -133,6 +133,8 @@ class EnforcedAclsIT {
         var users = List.of(
                 "watcher",
                 "restorer",
+                "onlooker",
+                "mover",
                 "nobody",
                 "node",
                 "operator",
