@@ -16,6 +16,7 @@ import io.barnabas.broker.text.Size;
 import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.TopicPartition;
+
 /** Follows the sizes of the partitions that are being reassigned: how fast clients write, and which copies stand still. */
 final class CopyProgress {
     /** After this time without progress, the user learns of a fault. */

@@ -13,6 +13,7 @@ import io.barnabas.broker.balance.ReportedDisks.ReportedDirectory;
 import io.barnabas.broker.planner.DiskSpace;
 import io.barnabas.broker.planner.PartitionMove;
 import io.barnabas.protocol.Uuid;
+
 /** The space that each disk will have when the reassignments under way are done. It chooses the disks of new replicas. */
 final class DiskRoom {
     private final BalanceSituation now;

@@ -6,6 +6,7 @@ import io.barnabas.metadata.controller.LegacyMoveNote;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.move.EnumCodes;
+
 /**
  * What the metadata does not say about a job, for other threads.
  *

@@ -26,6 +26,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.metadata.MoveJobRecord.StoredObstacle;
 import io.barnabas.protocol.move.MoveJobState;
 import io.barnabas.protocol.move.MoveTask;
+
 /**
  * Carries out one job: it plans, begins the moves batch by batch, and plans again until nothing is left. All of its
  * state may be lost, because the next controller plans anew. It uses no I/O, thread or clock.

@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.wire.ApiMessage;
+
 /** What the rules ask of the controller next. */
 sealed interface MoverAction {
     MoverAction NONE = new Reassign(List.of());

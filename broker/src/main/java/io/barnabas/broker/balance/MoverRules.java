@@ -19,6 +19,7 @@ import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.wire.ApiMessage;
+
 /**
  * Decides what the mover does next, for one term of one active controller. It looks after the moves under way, whatever
  * their cause; {@link BalanceRules} and {@link JobRules} begin new ones. It uses no I/O, thread or clock. After {@link

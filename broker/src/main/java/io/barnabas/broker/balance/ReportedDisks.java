@@ -14,6 +14,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DiskUsageRequest;
 import io.barnabas.protocol.message.DiskUsageRequest.LogDirUsage;
+
 /** What the brokers have last reported about their disks. */
 final class ReportedDisks {
     private final Map<Integer, DiskReport> reports = new HashMap<>();

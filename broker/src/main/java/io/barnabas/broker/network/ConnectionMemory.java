@@ -3,6 +3,7 @@ package io.barnabas.broker.network;
 import io.barnabas.broker.network.memory.AppendBacklog;
 import io.barnabas.broker.network.memory.MessageMemory;
 import io.barnabas.broker.network.memory.RequestMemory;
+
 /**
  * The memory that one kind of connections shares: those of clients, of other brokers, or of the controller.
  *

@@ -1,6 +1,7 @@
 package io.barnabas.broker.network;
 
 import io.barnabas.broker.network.socket.SocketBuffers;
+
 /**
  * The part of the configuration that the network uses.
  *

@@ -3,6 +3,7 @@ package io.barnabas.broker.replication;
 import java.util.concurrent.TimeUnit;
 
 import io.barnabas.storage.runtime.Clock;
+
 /** Turns copied bytes into the pauses that keep one rate. Thread-safe. */
 final class RatePacer {
     private static final double NANOS_PER_SECOND = 1e9;

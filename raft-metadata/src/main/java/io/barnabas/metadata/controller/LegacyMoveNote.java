@@ -18,6 +18,7 @@ import io.barnabas.protocol.message.IncrementalAlterConfigsRequest;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import io.barnabas.protocol.message.IncrementalAlterConfigsRequest.AlterableConfig;
 import io.barnabas.protocol.move.MoveTask;
+
 /**
  * The undo log that the commands of release 0.3.0 keep in a default of all brokers, while they move replicas themselves.
  * No other class knows its form. Its entries, with semicolons between them:

@@ -24,6 +24,7 @@ import io.barnabas.protocol.move.MoveJobAction;
 import io.barnabas.protocol.move.MoveJobState;
 import io.barnabas.protocol.move.MoveTask;
 import io.barnabas.protocol.wire.ApiMessage;
+
 /**
  * Submits, pauses and cancels the job that moves replicas: AlterMoveJob (API 1013, our own). One object makes one
  * decision, whose records are committed together.

@@ -15,6 +15,7 @@ import io.barnabas.metadata.image.MovesImage;
 import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.metadata.image.ReplicaMove;
 import io.barnabas.protocol.wire.ApiMessage;
+
 /**
  * Starts and cancels the controller's own reassignments. Nobody needs to watch these, so the rules are stricter than
  * for an administrator: a partition needs a leader, and none of them leads to an unclean election.

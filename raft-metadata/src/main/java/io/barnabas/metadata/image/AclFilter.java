@@ -1,6 +1,7 @@
 package io.barnabas.metadata.image;
 
 import io.barnabas.protocol.acl.AclBinding;
+
 /** Selects ACLs, as DescribeAcls and DeleteAcls do. A null text and the code {@link AclBinding#ANY} match everything. */
 public record AclFilter(
         byte resourceType,

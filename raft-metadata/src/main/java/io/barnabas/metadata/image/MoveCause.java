@@ -2,6 +2,7 @@ package io.barnabas.metadata.image;
 
 import java.util.List;
 import java.util.Locale;
+
 /** Why the controller moves a replica. The ordinals are stored. */
 public enum MoveCause {
     /** Its broker stays away. */

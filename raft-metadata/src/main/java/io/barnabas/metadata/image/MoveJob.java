@@ -6,6 +6,7 @@ import io.barnabas.protocol.metadata.MoveJobRecord;
 import io.barnabas.protocol.metadata.MoveJobRecord.StoredObstacle;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.move.MoveJobState;
+
 /** The newest job that moves replicas. The schema of {@link MoveJobRecord} explains the fields. */
 public record MoveJob(
         int id,

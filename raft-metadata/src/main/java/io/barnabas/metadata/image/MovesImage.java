@@ -11,6 +11,7 @@ import io.barnabas.protocol.metadata.ReplicaMoveRecord;
 import io.barnabas.protocol.move.MoveTask;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.pcollections.TreePMap;
+
 /** The newest job that moves replicas, and the reassignments that the controller has begun itself. Immutable. */
 public record MovesImage(MoveTask task, MoveJob job, TreePMap<String, ReplicaMove> byKey) {
     static final MovesImage EMPTY = new MovesImage(MoveTask.BALANCE, MoveJob.NONE, TreePMap.empty());

@@ -6,6 +6,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.ReplicaMoveRecord;
 import io.barnabas.protocol.move.EnumCodes;
+
 /** A reassignment that the controller has begun itself. The schema of {@link ReplicaMoveRecord} explains the fields. */
 public record ReplicaMove(
         Uuid topicId,

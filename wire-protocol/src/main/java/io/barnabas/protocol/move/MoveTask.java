@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import io.barnabas.protocol.metadata.MoveTaskRecord;
+
 /**
  * What a job that moves replicas should reach.
  *

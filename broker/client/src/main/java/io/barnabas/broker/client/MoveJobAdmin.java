@@ -11,6 +11,7 @@ import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.move.MoveJobAction;
 import io.barnabas.protocol.move.MoveTask;
+
 /** Submits, watches, pauses and cancels the controller's job that moves replicas. All methods throw ApiException. */
 public record MoveJobAdmin(Client client) {
     /** Call this first, because a broker of an earlier release hangs up on the other calls. */

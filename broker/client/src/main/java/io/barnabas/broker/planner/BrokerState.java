@@ -1,6 +1,7 @@
 package io.barnabas.broker.planner;
 
 import java.util.List;
+
 /**
  * A broker as the planner sees it. Only one that is up, not cordoned and not leaving gets new replicas.
  *

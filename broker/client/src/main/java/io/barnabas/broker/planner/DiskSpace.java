@@ -1,6 +1,7 @@
 package io.barnabas.broker.planner;
 
 import java.util.Collection;
+
 /** One file system of a broker. */
 public record DiskSpace(long freeBytes, long totalBytes) {
     /** The bytes that fit until it is so full; negative if it is fuller. */

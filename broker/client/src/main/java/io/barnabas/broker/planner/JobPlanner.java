@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.move.MoveTask;
+
 /**
  * Plans a job beside the reassignments that are under way. A command shows this plan, and the controller carries it out.
  *

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+
 /** Divides the moves of a plan into the batches that run one after the other. No I/O. */
 public final class MoveBatches {
     private static final int MAX_MOVES = 50;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+
 /** Which throttle lets moves finish while clients write to their partitions. All rates are bytes per second. */
 public final class ThrottleRates {
     /** Over a shorter time, one batch would look like a high rate. */

@@ -10,6 +10,7 @@ import io.barnabas.metadata.image.MoveCause;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.store.LogStore;
+
 /**
  * Throttles the moves that the controller has begun, and puts their new replicas into the log directories that it has
  * chosen. Called on the thread that applies metadata, before these replicas are created.

@@ -21,6 +21,7 @@ import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.move.MoveJobState;
 import io.barnabas.protocol.move.MoveTask;
 import io.barnabas.protocol.pacing.ExponentialBackoff;
+
 /** Shows the plan of a task, submits it to the controller as a job, and watches that. The job needs no watcher. */
 public final class MoveCommand {
     private static final ExponentialBackoff POLLS = new ExponentialBackoff(25, 500);

@@ -9,6 +9,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
 import io.barnabas.protocol.move.EnumCodes;
 import io.barnabas.protocol.move.MoveJobState;
+
 /** Tells {@code cluster status} of a job that is not done, since nobody may be watching it. */
 public final class MoveJobNotice {
     private static final String OR_CANCEL = ", or \"barnabas cluster balance --cancel\".";

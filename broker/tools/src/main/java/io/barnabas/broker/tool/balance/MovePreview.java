@@ -26,6 +26,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.move.MoveTask;
+
 /**
  * What a job would do if it began now. The controller plans with the same code, when the moves under way have ended.
  *

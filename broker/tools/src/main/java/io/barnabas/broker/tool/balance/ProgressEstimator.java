@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 import io.barnabas.protocol.message.DescribeMoveJobResponse;
+
 /** Estimates the time that the rest of a job takes. No I/O. */
 final class ProgressEstimator {
     private static final int WINDOW_MS = 30_000;
