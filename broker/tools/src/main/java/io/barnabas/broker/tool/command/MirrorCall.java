@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
@@ -13,6 +14,7 @@ import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.tool.mirror.CommandOutput;
+import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.security.ClientFile;
@@ -31,6 +33,7 @@ final class MirrorCall implements AutoCloseable {
     private static final String FROM = "from";
     private static final String FROM_CONFIG = "from-config";
     private static final String FROM_CONFIG_VARIABLE = "BARNABAS_FROM_CONFIG";
+    private static final String ACCEPT = "accept";
     private static final String YES = "yes";
     private static final String TOPICS = "topics";
     private static final int DEFAULT_PORT = 9092;
@@ -75,6 +78,12 @@ final class MirrorCall implements AutoCloseable {
         parser.accepts(FROM, "brokers of the source; those of its client file if not given")
                 .withRequiredArg()
                 .describedAs("HOST:PORT");
+    }
+
+    static void declareAccept(OptionParser parser) {
+        parser.accepts(ACCEPT, "goes on despite a risk that the command has named; can be repeated")
+                .withRequiredArg()
+                .describedAs("RISK");
     }
 
     static void declareYes(OptionParser parser) {
@@ -137,7 +146,12 @@ final class MirrorCall implements AutoCloseable {
 
     MirrorClusters migration() {
         if (migration == null) {
-            migration = new MirrorClusters(call.client().useClock(clock), this::recordedSource, output);
+            var risks = call.values(ACCEPT).stream()
+                    .flatMap(words -> Stream.of(words.split(",", -1)))
+                    .map(word -> MigrationRisk.of(word.strip()))
+                    .toList();
+            migration =
+                    new MirrorClusters(call.client().useClock(clock), this::recordedSource, output).accepting(risks);
         }
         return migration;
     }

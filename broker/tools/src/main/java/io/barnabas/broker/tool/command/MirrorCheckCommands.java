@@ -20,6 +20,7 @@ final class MirrorCheckCommands {
             parser -> {
                 parser.accepts(FULL, "compares all records, not only samples");
                 MirrorCall.declareTopics(parser);
+                MirrorCall.declareAccept(parser);
                 MirrorCall.declare(parser);
             },
             MirrorCheckCommands::verify));

@@ -56,6 +56,7 @@ final class MirrorCommands {
                     parser -> {
                         MirrorCall.declare(parser);
                         MirrorCall.declareYes(parser);
+                        MirrorCall.declareAccept(parser);
                         declareFromOffset(parser);
                     },
                     MirrorCommands::recopy),
@@ -66,6 +67,7 @@ final class MirrorCommands {
                     parser -> {
                         MirrorCall.declare(parser);
                         MirrorCall.declareYes(parser);
+                        MirrorCall.declareAccept(parser);
                     },
                     MirrorCommands::finish));
 
@@ -76,6 +78,7 @@ final class MirrorCommands {
     private MirrorCommands() {}
 
     private static void startOptions(OptionParser parser) {
+        MirrorCall.declareAccept(parser);
         MirrorCall.declareFrom(parser);
         MirrorCall.declare(parser);
         MirrorCall.declareTopics(parser);
@@ -96,6 +99,7 @@ final class MirrorCommands {
     }
 
     private static void syncOptions(OptionParser parser) {
+        MirrorCall.declareAccept(parser);
         MirrorCall.declare(parser);
         MirrorCall.declareTopics(parser);
         parser.accepts(WATCH, "syncs every 5 s until the mirror is finished");
@@ -104,6 +108,7 @@ final class MirrorCommands {
     }
 
     private static void statusOptions(OptionParser parser) {
+        MirrorCall.declareAccept(parser);
         MirrorCall.declare(parser);
         MirrorCall.declareTopics(parser);
         parser.accepts(WATCH, "adds a line every 2 s until the mirror is finished");

@@ -62,6 +62,7 @@ final class MirrorMoveCommands {
 
     private static void waitingOptions(OptionParser parser) {
         commonOptions(parser);
+        MirrorCall.declareAccept(parser);
         parser.accepts(
                         TIMEOUT,
                         "how long each wait may take, such as for applications to stop; "

@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool.mirror;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +41,23 @@ public final class MirrorClusters {
     private String sourceClusterId = "";
 
     private DescribeMirrorResponse lastSeen;
+    private Set<MigrationRisk> acceptedRisks = Set.of();
 
     /** @param sources connects to the cluster with these bootstrap servers */
     public MirrorClusters(Client target, Function<String, Client> sources, CommandOutput output) {
         this.target = target;
         this.sources = sources;
         this.output = output;
+    }
+
+    /** Takes the values of {@code --accept}, and returns this object. */
+    public MirrorClusters accepting(Collection<MigrationRisk> risks) {
+        acceptedRisks = Set.copyOf(risks);
+        return this;
+    }
+
+    boolean accepts(MigrationRisk risk) {
+        return acceptedRisks.contains(risk);
     }
 
     public Client target() {

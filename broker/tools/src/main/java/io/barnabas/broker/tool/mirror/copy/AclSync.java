@@ -14,6 +14,7 @@ import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.RequestPortions;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.tool.mirror.FenceNotes;
+import io.barnabas.broker.tool.mirror.ImportedEntries;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;

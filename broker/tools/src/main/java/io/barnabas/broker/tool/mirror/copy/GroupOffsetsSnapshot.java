@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.PendingOffsets;
+import io.barnabas.broker.tool.mirror.ImportedEntries;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.SourceGroups;

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.client.BulkQuotaAdmin;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.RequestPortions;
+import io.barnabas.broker.tool.mirror.ImportedEntries;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;

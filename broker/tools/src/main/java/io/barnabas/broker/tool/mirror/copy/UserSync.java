@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.client.security.ScramAlgorithm;
+import io.barnabas.broker.tool.mirror.ImportedEntries;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;

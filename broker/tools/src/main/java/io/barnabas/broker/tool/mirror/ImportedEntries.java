@@ -1,4 +1,4 @@
-package io.barnabas.broker.tool.mirror.copy;
+package io.barnabas.broker.tool.mirror;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -22,7 +21,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * source; what the operator has made here stays. A cluster can have more ACLs than a mirror has notes, so the notes
  * hold short hashes, many in each.
  */
-final class ImportedEntries {
+public final class ImportedEntries {
     private static final int HASH_BYTES = 8;
     private static final int NOTE_DIGITS = 2;
     private static final int VERSION_DIGITS = 8;
@@ -31,7 +30,7 @@ final class ImportedEntries {
     private final Map<String, SortedSet<String>> hashes = new TreeMap<>();
     private final Set<String> changed = new TreeSet<>();
 
-    ImportedEntries(String kind, Map<String, String> notes) {
+    public ImportedEntries(String kind, Map<String, String> notes) {
         prefix = MirrorNoteKind.SYNCED.keyFor(kind + ".");
         notes.forEach((key, value) -> {
             if (key.startsWith(prefix)) {
@@ -40,17 +39,17 @@ final class ImportedEntries {
         });
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return hashes.isEmpty();
     }
 
     /** The parts of an identity may be null. */
-    boolean contains(List<?> identity) {
+    public boolean contains(List<?> identity) {
         var hash = hash(identity);
         return hashes.containsKey(note(hash)) && hashes.get(note(hash)).contains(hash.substring(NOTE_DIGITS));
     }
 
-    void add(List<?> identity) {
+    public void add(List<?> identity) {
         var hash = hash(identity);
         if (hashes.computeIfAbsent(note(hash), key -> new TreeSet<>()).add(hash.substring(NOTE_DIGITS))) {
             changed.add(note(hash));
@@ -58,13 +57,13 @@ final class ImportedEntries {
     }
 
     /** Whether {@link #setVersions} has noted this version of a thing. */
-    boolean hasVersion(List<?> identity, List<?> version) {
+    public boolean hasVersion(List<?> identity, List<?> version) {
         var hash = hash(identity);
         return hashes.containsKey(note(hash)) && hashes.get(note(hash)).contains(entry(hash, version));
     }
 
     /** Notes versions of a thing that changes. If one of them is new, all others of that thing are forgotten. */
-    void setVersions(List<?> identity, List<? extends List<?>> versions) {
+    public void setVersions(List<?> identity, List<? extends List<?>> versions) {
         var hash = hash(identity);
         var entries = versions.stream().map(version -> entry(hash, version)).toList();
         var noted = hashes.computeIfAbsent(note(hash), key -> new TreeSet<>());
@@ -81,7 +80,7 @@ final class ImportedEntries {
     }
 
     /** Forgets all others, so that they count as the operator's if they are ever made here again. */
-    void retain(Stream<? extends List<?>> identities) {
+    public void retain(Stream<? extends List<?>> identities) {
         var kept = identities.map(ImportedEntries::hash).collect(Collectors.toSet());
         hashes.forEach((key, rests) -> {
             if (rests.removeIf(rest -> !kept.contains(key.substring(prefix.length()) + rest))) {
@@ -91,7 +90,7 @@ final class ImportedEntries {
     }
 
     /** Call this before a thing is made and after it is removed, so that a killed sync leaves none unremembered. */
-    void save(MirrorClusters migration) {
+    public void save(MirrorClusters migration) {
         Map<String, String> notes = new TreeMap<>();
         changed.forEach(key -> notes.put(key, hashes.get(key).isEmpty() ? null : String.join(" ", hashes.get(key))));
         migration.note(notes);

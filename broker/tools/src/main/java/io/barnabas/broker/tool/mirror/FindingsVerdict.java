@@ -1,0 +1,74 @@
+package io.barnabas.broker.tool.mirror;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.text.TerminalEscapes;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
+
+/** Divides findings into those that the operator has accepted, with this command or an earlier one, and the others. */
+public final class FindingsVerdict {
+    private static final int MOST_SHOWN = 100;
+
+    private final MirrorClusters migration;
+    private final ImportedEntries remembered;
+    private final List<MigrationFinding> open = new ArrayList<>();
+    private final List<MigrationFinding> accepted = new ArrayList<>();
+
+    public FindingsVerdict(MirrorClusters migration, Collection<MigrationFinding> findings) {
+        this.migration = migration;
+        boolean hasRisks = findings.stream().anyMatch(finding -> finding.risk().isPresent());
+        remembered = new ImportedEntries(
+                "accepted", hasRisks ? migration.stateWithNotes().notes() : Map.of());
+        findings.forEach(finding -> (isAccepted(finding) ? accepted : open).add(finding));
+    }
+
+    private boolean isAccepted(MigrationFinding finding) {
+        return finding.risk()
+                .filter(risk -> migration.accepts(risk) || remembered.contains(finding.identity()))
+                .isPresent();
+    }
+
+    public boolean isClear() {
+        return open.isEmpty();
+    }
+
+    /** Sentences about what is not accepted, each with its flag if it has one. */
+    public List<String> open() {
+        return limited(open.stream().map(MigrationFinding::withFlag));
+    }
+
+    public List<String> accepted() {
+        return limited(accepted.stream().map(finding -> "Accepted: " + finding.sentence()));
+    }
+
+    private static List<String> limited(Stream<String> sentences) {
+        var all = sentences.distinct().toList();
+        return all.size() <= MOST_SHOWN
+                ? all
+                : Stream.concat(
+                                all.stream().limit(MOST_SHOWN),
+                                Stream.of("And " + (all.size() - MOST_SHOWN) + " more."))
+                        .toList();
+    }
+
+    /** Throws an ApiException that lists all that is not accepted. */
+    public void requireClear() {
+        if (!isClear()) {
+            var lines = open().stream().map(TerminalEscapes::name).toList();
+            throw new ApiException(
+                    ErrorCode.POLICY_VIOLATION,
+                    lines.size() == 1 ? lines.get(0) : "There are several obstacles:\n- " + String.join("\n- ", lines));
+        }
+    }
+
+    /** Lets later commands pass the same findings without the flag. Not for a plan, which changes nothing. */
+    public void remember() {
+        accepted.forEach(finding -> remembered.add(finding.identity()));
+        remembered.save(migration);
+    }
+}
