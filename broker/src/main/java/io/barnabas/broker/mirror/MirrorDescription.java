@@ -131,8 +131,7 @@ final class MirrorDescription {
         } else if (topic.state() == MirrorTopicState.STOPPED) {
             led.waiting(topic.reason());
         } else if (topic.state() == MirrorTopicState.MOVED && sourceEnd >= 0) {
-            // A partition that was added here after the move has no such offset, and began empty.
-            led.lateRecords(Math.max(0, sourceEnd - Math.max(0, topic.movedAt(index))));
+            led.lateRecords(Math.max(0, sourceEnd - image.mirror().lateFrom(topic, index)));
         }
         return led;
     }

@@ -86,6 +86,15 @@ public final class MirrorImage {
         return texts;
     }
 
+    /** The offset at the source from which the records of a moved partition are not here. */
+    public long lateFrom(MirroredTopic topic, int partition) {
+        var note = stored.notes().get(MirrorNoteKind.LATE_RECORDS.keyFor(topic.name() + "-" + partition));
+        // A partition that was added here after the move began empty.
+        return note != null && note.topicId().equals(topic.topicId())
+                ? note.fetchedUpTo()
+                : Math.max(0, topic.movedAt(partition));
+    }
+
     /** Where the producer ids of this cluster begin; 0 if no mirror has raised them. It outlasts the mirror. */
     public long firstProducerId() {
         return stored.counters().firstProducerId();

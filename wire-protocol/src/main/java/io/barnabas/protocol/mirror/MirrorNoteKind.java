@@ -27,6 +27,10 @@ public enum MirrorNoteKind {
     FENCE_ACLS(5, "fence.topic."),
     /** The way back of a topic is under way. */
     WAY_BACK(6, "back."),
+    /** Why the last sync has failed. */
+    SYNC_PROBLEM(7, "problem.sync"),
+    /** How far the records that the source got after the move of a partition have been fetched. */
+    LATE_RECORDS(8, "late-records."),
     /** Anything else, which AlterMirror accepts too. No command of ours writes it. */
     TEXT(0, "");
 
@@ -83,7 +87,10 @@ public enum MirrorNoteKind {
                         .filter(word -> !word.isEmpty())
                         .collect(Collectors.joining(","));
             case WAY_BACK -> note.topicId() + " " + note.producerId() + " " + note.producerEpoch();
-            case TEXT -> note.text();
+            case LATE_RECORDS ->
+                note.topicId() + " " + note.producerId() + " " + note.producerEpoch() + " " + note.fetchedUpTo() + " "
+                        + note.pendingUpTo() + " " + note.pendingAt();
+            case SYNC_PROBLEM, TEXT -> note.text();
         };
     }
 
@@ -118,7 +125,12 @@ public enum MirrorNoteKind {
                 note.topicId(Uuid.parse(words[0]))
                         .producerId(Long.parseLong(words[1]))
                         .producerEpoch(Short.parseShort(words[2]));
-            case TEXT -> note.text(text);
+            case LATE_RECORDS ->
+                WAY_BACK.filled(note, text)
+                        .fetchedUpTo(Long.parseLong(words[3]))
+                        .pendingUpTo(Long.parseLong(words[4]))
+                        .pendingAt(Long.parseLong(words[5]));
+            case SYNC_PROBLEM, TEXT -> note.text(text);
         };
     }
 }

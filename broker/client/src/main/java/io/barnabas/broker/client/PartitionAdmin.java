@@ -114,6 +114,32 @@ public final class PartitionAdmin {
         return bounds.orThrow("The offsets of");
     }
 
+    /** The timestamp of the first record at or after a time, for the partitions that have one. */
+    public SortedMap<TopicPartition, Long> nextTimestamps(Collection<TopicPartition> partitions, long timeMs) {
+        var timestamps = driver.<Long, ListOffsetsResponse>run(
+                        partitions,
+                        ALL_AT_ONCE,
+                        RetryWindow.USUAL_MS,
+                        some -> PartitionRequests.listOffsets(
+                                some, any -> timeMs, any -> PartitionRequests.NO_EPOCH, false),
+                        PartitionAdmin::readTimestamps)
+                .orThrow("The offsets of");
+        timestamps.values().removeIf(timestamp -> timestamp < 0);
+        return timestamps;
+    }
+
+    private static void readTimestamps(
+            List<TopicPartition> asked, ListOffsetsResponse response, AdminResults<TopicPartition, Long> timestamps) {
+        for (var topic : response.topics()) {
+            for (var answer : topic.partitions()) {
+                timestamps.put(
+                        new TopicPartition(topic.name(), answer.partitionIndex()),
+                        answer.errorCode(),
+                        answer.timestamp());
+            }
+        }
+    }
+
     private ListOffsetsRequest boundsRequest(List<TopicPartition> partitions, LogBound bound) {
         // Followers answer the debugger too. With the epoch, a broker that no longer leads refuses.
         var request = PartitionRequests.listOffsets(

@@ -13,6 +13,10 @@ public enum MigrationRisk {
     LATE_COMMITS,
     /** A group will get records again that it has processed. */
     REPEATED_RECORDS,
+    /** Late records of a compacted topic may replace newer values of their keys. */
+    OVERWRITTEN_KEYS,
+    /** A transaction is so old that a cut-over may wait for it in vain. */
+    OLD_TRANSACTIONS,
     /** Groups, or a part of their state, cannot be read or cannot be copied. */
     UNCOPIED_GROUPS,
     /** Topics stay behind in the cluster that the applications leave. */

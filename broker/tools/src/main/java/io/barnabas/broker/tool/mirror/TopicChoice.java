@@ -1,7 +1,12 @@
 package io.barnabas.broker.tool.mirror;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+
+import io.barnabas.broker.text.Spelling;
 
 /** The topics that {@code --topics} names: a regular expression for whole names, in which a comma means "or". */
 public final class TopicChoice {
@@ -39,6 +44,40 @@ public final class TopicChoice {
 
     public boolean matches(String topic) {
         return pattern == null || pattern.matcher(topic).matches();
+    }
+
+    /** A finding for each part that matches none of these topics, as after a typing error. */
+    public List<MigrationFinding> unmatched(Collection<String> names) {
+        return parts().stream()
+                .filter(part -> names.stream().noneMatch(part.asMatchPredicate()))
+                .map(Pattern::pattern)
+                .map(part -> MigrationFinding.of(
+                        MigrationRisk.UNCOPIED_TOPICS,
+                        "--topics " + part,
+                        "The part \"" + part + "\" of --topics matches no topic." + advice(part, names)))
+                .toList();
+    }
+
+    private List<Pattern> parts() {
+        var parts = new ArrayList<Pattern>();
+        var begun = "";
+        for (var piece : isAll() ? new String[0] : pattern.pattern().split("\\|", -1)) {
+            try {
+                parts.add(Pattern.compile(begun + piece));
+                begun = "";
+            } catch (PatternSyntaxException insideBrackets) {
+                begun += piece + "|";
+            }
+        }
+        parts.removeIf(part -> part.pattern().isEmpty());
+        return parts;
+    }
+
+    private static String advice(String part, Collection<String> names) {
+        var stem = part.replaceFirst("\\.?\\*$", "");
+        return part.equals(stem + "*")
+                ? " It is a regular expression, so a prefix is written as \"" + stem + ".*\"."
+                : Spelling.suggestion(stem, names);
     }
 
     public boolean isAll() {

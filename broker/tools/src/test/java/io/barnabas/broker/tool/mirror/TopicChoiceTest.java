@@ -32,6 +32,19 @@ class TopicChoiceTest {
     }
 
     @Test
+    void namesEachPartThatMatchesNothing() {
+        var findings = TopicChoice.of("com.example.*, payments_*,(a,b){1,2}|ordres,")
+                .unmatched(List.of("com.example.one", "payments_tx", "orders", "a"));
+        assertEquals(
+                List.of(
+                        "The part \"payments_*\" of --topics matches no topic. It is a regular expression, so a prefix is"
+                                + " written as \"payments_.*\".",
+                        "The part \"ordres\" of --topics matches no topic. Did you mean orders?"),
+                findings.stream().map(MigrationFinding::sentence).toList());
+        assertEquals(List.of(), TopicChoice.ALL.unmatched(List.of()));
+    }
+
+    @Test
     void saysThatAGlobIsNoRegularExpression() {
         var refusal = assertThrows(IllegalArgumentException.class, () -> TopicChoice.of("*"));
         assertTrue(refusal.getMessage().startsWith("--topics needs a regular expression"), refusal::getMessage);

@@ -1,25 +1,51 @@
 package io.barnabas.broker.tool.mirror.check;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 import io.barnabas.protocol.TopicPartition;
 
-/** Keeps the first of the differences that are found, by topic, partition and offset. */
+/**
+ * Keeps the first differences by topic, partition and offset. Of the records of a partition it keeps only one, because
+ * the others usually follow from it, and have the same remedy.
+ */
 final class FirstDifferences {
-    private CopyDifference first;
+    static final int MOST = 100;
+
+    private final TreeSet<CopyDifference> kept =
+            new TreeSet<>(CopyDifference.ORDER.thenComparing(CopyDifference::what));
 
     void add(CopyDifference difference) {
-        if (first == null || CopyDifference.ORDER.compare(difference, first) < 0) {
-            first = difference;
+        if (difference.offset() >= 0) {
+            var place = new TopicPartition(difference.topic(), difference.partition());
+            if (!wouldBeFirst(place, difference.offset())) {
+                return;
+            }
+            from(place, 0, Long.MAX_VALUE).clear();
+        }
+        kept.add(difference);
+        if (kept.size() > MOST) {
+            kept.pollLast();
         }
     }
 
-    /** Whether a difference at this offset would be the first. If not, nobody needs to look. */
+    /** Whether a difference at this offset would be kept. If not, nobody needs to look. */
     boolean wouldBeFirst(TopicPartition place, long offset) {
-        return first == null || CopyDifference.ORDER.compare(CopyDifference.at(place, offset, ""), first) < 0;
+        return from(place, 0, offset + 1).isEmpty()
+                && (kept.size() < MOST || kept.higher(CopyDifference.at(place, offset, "")) != null);
+    }
+
+    private Set<CopyDifference> from(TopicPartition place, long offset, long end) {
+        return kept.subSet(CopyDifference.at(place, offset, ""), CopyDifference.at(place, end, ""));
     }
 
     Optional<CopyDifference> first() {
-        return Optional.ofNullable(first);
+        return kept.stream().findFirst();
+    }
+
+    List<CopyDifference> all() {
+        return List.copyOf(kept);
     }
 }

@@ -46,8 +46,13 @@ public final class RecordVerification {
      * @throws ApiException if a side cannot be read
      */
     public Optional<CopyDifference> run(Collection<String> topics, VerificationDepth depth) {
+        return all(topics, depth).stream().findFirst();
+    }
+
+    /** Like {@link #run}, with the first difference of each partition, up to a limit. */
+    public List<CopyDifference> all(Collection<String> topics, VerificationDepth depth) {
         if (topics.isEmpty()) {
-            return Optional.empty();
+            return List.of();
         }
         var source = ComparedCluster.of(migration.source());
         var copy = ComparedCluster.of(migration.target());
@@ -76,7 +81,7 @@ public final class RecordVerification {
             new KeyCheck(source, copy, lockstep, findings, keyBytes).run(stable);
             compareUnstableParts(source, copy, lockstep, byKind.get(true));
         }
-        return findings.first();
+        return findings.all();
     }
 
     VerificationProgress tally() {

@@ -1,23 +1,55 @@
 package io.barnabas.broker.tool.mirror.copy;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import io.barnabas.broker.client.MirrorAlteration;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.metadata.MirrorNoteRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 
-/** What the mirror remembers of the last sync without problems. If the source is lost, nobody else can tell. */
+/** What the mirror remembers of the last sync. If the source is lost, nobody else can tell. */
 public final class LastSync {
     private static final String HELD_BACK_NOTE = MirrorNoteKind.HELD_BACK.keyFor("");
+    private static final String PROBLEM_NOTE = MirrorNoteKind.SYNC_PROBLEM.keyFor("");
+    private static final int MOST_PROBLEM_CHARS = 2_000;
 
     private LastSync() {}
 
     static void record(MirrorClusters migration, int heldBackGroups) {
-        migration.alter(
-                new MirrorAlteration(MirrorAction.SYNCED).note(HELD_BACK_NOTE, Integer.toString(heldBackGroups)));
+        migration.alter(new MirrorAlteration(MirrorAction.SYNCED)
+                .note(HELD_BACK_NOTE, Integer.toString(heldBackGroups))
+                .note(PROBLEM_NOTE, null));
+    }
+
+    /** The problems stay until a sync of all topics has none. */
+    static void recordFailure(MirrorClusters migration, List<String> problems) {
+        if (problems.isEmpty() || migration.clock().isInterrupted()) {
+            return;
+        }
+        var text = String.join(" ", problems);
+        try {
+            migration.note(Map.of(
+                    PROBLEM_NOTE,
+                    text.length() > MOST_PROBLEM_CHARS ? text.substring(0, MOST_PROBLEM_CHARS) + " ..." : text));
+        } catch (ApiException e) {
+            // The caller reports the problems themselves, and the time of the last good sync stays as it is.
+        }
+    }
+
+    /** Empty once all topics have left the source, which may then be taken apart. The state must have its notes. */
+    public static Optional<MigrationFinding> failure(MirrorState state) {
+        return MirrorNoteKind.SYNC_PROBLEM
+                .find(state.notes(), "")
+                .filter(note ->
+                        state.topics().isEmpty() || state.topics().stream().anyMatch(MirrorSync::isMirrored))
+                .map(note -> MigrationFinding.obstacle(
+                        "The last sync has failed: " + note.text() + " Then run \"barnabas mirror sync\"."));
     }
 
     /** The state must have its notes. */

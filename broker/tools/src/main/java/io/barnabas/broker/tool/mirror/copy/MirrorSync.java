@@ -56,6 +56,7 @@ public final class MirrorSync {
     /** Like {@link #all}, for a start that has planned its new copies itself. */
     void with(NewCopies planned, SyncReport report) {
         all(TopicChoice.ALL, Optional.of(planned), report);
+        LastSync.recordFailure(migration, report.problems());
     }
 
     private SyncReport all(TopicChoice choice, Optional<NewCopies> planned, SyncReport report) {
@@ -100,6 +101,7 @@ public final class MirrorSync {
             var state = report.hasChanged() ? awaitBrokers(migration) : migration.state();
             new OffsetSync(migration, report, state.turn()).run(copying(state, choice::matches), false);
             if (report.problems().isEmpty()
+                    && originals.withoutCopy(before, TopicChoice.ALL).equals(wanted)
                     && state.topics().stream().map(MirrorTopic::name).allMatch(choice::matches)) {
                 LastSync.record(migration, report.heldBack().size());
             }
@@ -148,7 +150,7 @@ public final class MirrorSync {
         return name -> withNotes.topic(name) == null && !deleted.containsKey(name);
     }
 
-    static boolean isMirrored(MirrorTopic topic) {
+    public static boolean isMirrored(MirrorTopic topic) {
         return isCopying(topic) || topic.state() == MirrorTopicState.STOPPED.code();
     }
 

@@ -28,10 +28,24 @@ public final class SyncRuns {
     }
 
     public void once(TopicChoice choice) {
-        var report = sync.all(choice);
+        var report = new SyncReport();
+        run(choice, report);
         tell(migration.output(), report, Set.of());
         migration.output().result(report.json(), List.of(report.summary()));
         report.check();
+    }
+
+    private void run(TopicChoice choice, SyncReport report) {
+        try {
+            sync.all(choice, report);
+        } catch (ApiException e) {
+            // A mistake in the command line says nothing about the mirror.
+            if (e.error() != ErrorCode.INVALID_REQUEST && e.error() != ErrorCode.INVALID_CONFIG) {
+                LastSync.recordFailure(migration, List.of(e.getMessage()));
+            }
+            throw e;
+        }
+        LastSync.recordFailure(migration, report.problems());
     }
 
     /** Goes on until the mirror is finished or the user interrupts. After its first look, it outlasts all errors. */
@@ -48,7 +62,7 @@ public final class SyncRuns {
                     output.say("The mirror is finished.");
                     return;
                 }
-                sync.all(choice, report);
+                run(choice, report);
             } catch (ApiException e) {
                 if (migration.clock().isInterrupted()) {
                     return;

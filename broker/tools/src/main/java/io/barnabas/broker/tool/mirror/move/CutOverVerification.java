@@ -6,6 +6,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.check.RecordVerification;
 import io.barnabas.broker.tool.mirror.check.VerificationDepth;
@@ -65,11 +67,11 @@ final class CutOverVerification {
     }
 
     private void verify(Collection<String> topics) {
-        new RecordVerification(migration)
-                .run(topics, VerificationDepth.COMPACTED_IN_FULL)
-                .ifPresent(difference -> {
-                    throw CutOverPhrases.refusal("The copy differs from the source. " + difference.sentence()
-                            + " \"barnabas mirror recopy\" copies a topic anew.");
-                });
+        var obstacles = new RecordVerification(migration)
+                .all(topics, VerificationDepth.COMPACTED_IN_FULL).stream()
+                        .map(difference -> MigrationFinding.obstacle("The copy differs from the source. "
+                                + difference.sentence() + " \"barnabas mirror recopy\" copies a topic anew."))
+                        .toList();
+        new FindingsVerdict(migration, obstacles).requireClear();
     }
 }
