@@ -1,7 +1,6 @@
 package io.barnabas.storage.store;
 
-import java.util.concurrent.TimeUnit;
-
+import io.barnabas.protocol.pacing.LogRateLimit;
 import io.barnabas.storage.dir.LogDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,24 +11,24 @@ import org.slf4j.LoggerFactory;
  */
 final class ClosingProgress {
     private static final Logger LOG = LoggerFactory.getLogger(ClosingProgress.class);
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PERIOD_MS = 1_000;
 
     private final LogDirectory directory;
     private final int partitions;
+    private final LogRateLimit lines;
     private int closed;
-    private long toldNanos;
 
     ClosingProgress(LogDirectory directory, int partitions) {
         this.directory = directory;
         this.partitions = partitions;
-        this.toldNanos = directory.clock().nanoTime();
+        lines = LogRateLimit.every(PERIOD_MS, directory.clock()::nanoTime);
+        // A stop that takes less than the period needs no line.
+        lines.tryTake();
     }
 
     synchronized void partitionDone() {
         closed++;
-        long nowNanos = directory.clock().nanoTime();
-        if (nowNanos - toldNanos >= PERIOD_NANOS) {
-            toldNanos = nowNanos;
+        if (lines.tryTake()) {
             LOG.info("Closing {}: {} of {} partitions are on the disk", directory, closed, partitions);
         }
     }

@@ -1,9 +1,13 @@
 package io.barnabas.broker.client.access;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.protocol.ApiException;
@@ -66,7 +70,14 @@ public final class QuotaAdmin {
                         .match(part.nameOrNull())));
         DescribeClientQuotasResponse response = client.ask(request);
         Client.check(response.errorCode(), response.errorMessage());
-        return response.entries().stream().map(QuotaAdmin::quotas).toList();
+        return Stream.ofNullable(response.entries())
+                .flatMap(List::stream)
+                .map(QuotaAdmin::quotas)
+                .toList();
+    }
+
+    public List<Quotas> all() {
+        return describe(List.of(), /* strict= */ false);
     }
 
     private static Quotas quotas(DescribeClientQuotasResponse.EntryData entry) {
@@ -83,16 +94,35 @@ public final class QuotaAdmin {
             throw new ApiException(
                     ErrorCode.UNSUPPORTED_VERSION, "The node does not support ALTER_CLIENT_QUOTAS: it has no quotas.");
         }
-        var entry = new AlterClientQuotasRequest.EntryData();
-        parts.forEach(part -> entry.entity()
-                .add(new AlterClientQuotasRequest.EntityData()
-                        .entityType(part.type())
-                        .entityName(part.nameOrNull())));
-        changes.forEach((key, value) -> {
-            var change = new AlterClientQuotasRequest.OpData().key(key);
-            entry.ops().add(value == null ? change.remove(true) : change.value(value));
+        Map<String, String> entity = new LinkedHashMap<>();
+        parts.forEach(part -> entity.put(part.type(), part.nameOrNull()));
+        alterAll(Map.of(entity, changes))
+                .values()
+                .forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+    }
+
+    /** Sets quotas of many entities, and deletes those whose value is null. The caller checks each error. */
+    public Map<SortedMap<String, String>, AlterClientQuotasResponse.EntryData> alterAll(
+            Map<? extends Map<String, String>, Map<String, Double>> changes) {
+        var request = new AlterClientQuotasRequest();
+        changes.forEach((entity, values) -> {
+            var entry = new AlterClientQuotasRequest.EntryData();
+            entity.forEach((type, name) -> entry.entity()
+                    .add(new AlterClientQuotasRequest.EntityData()
+                            .entityType(type)
+                            .entityName(name)));
+            values.forEach((key, value) -> {
+                var change = new AlterClientQuotasRequest.OpData().key(key);
+                entry.ops().add(value == null ? change.remove(true) : change.value(value));
+            });
+            request.entries().add(entry);
         });
-        AlterClientQuotasResponse response = client.ask(new AlterClientQuotasRequest().entries(List.of(entry)));
-        response.entries().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
+        Map<SortedMap<String, String>, AlterClientQuotasResponse.EntryData> results = new LinkedHashMap<>();
+        for (var result : client.<AlterClientQuotasResponse>ask(request).entries()) {
+            SortedMap<String, String> entity = new TreeMap<>();
+            result.entity().forEach(part -> entity.put(part.entityType(), part.entityName()));
+            results.put(entity, result);
+        }
+        return results;
     }
 }

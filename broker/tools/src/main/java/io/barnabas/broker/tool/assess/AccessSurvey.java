@@ -3,9 +3,9 @@ package io.barnabas.broker.tool.assess;
 import java.util.List;
 import java.util.Optional;
 
-import io.barnabas.broker.client.BulkQuotaAdmin;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.client.access.QuotaAdmin;
 import io.barnabas.broker.client.access.UserAdmin;
 import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.broker.tool.mirror.ReportedOperations;
@@ -88,7 +88,7 @@ final class AccessSurvey {
         report.figure("quotas", null);
         int count;
         try {
-            count = new BulkQuotaAdmin(source).all().size();
+            count = new QuotaAdmin(source).all().size();
         } catch (ApiException e) {
             unseenIfRefused(e, "The quotas.");
             return;

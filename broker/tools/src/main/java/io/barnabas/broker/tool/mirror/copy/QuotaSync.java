@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.BulkQuotaAdmin;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.RequestPortions;
+import io.barnabas.broker.client.access.QuotaAdmin;
 import io.barnabas.broker.tool.mirror.ImportedEntries;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
@@ -95,8 +96,10 @@ final class QuotaSync {
 
     private static Map<Quota, Double> list(Client cluster) {
         Map<Quota, Double> quotas = new LinkedHashMap<>();
-        var all = new BulkQuotaAdmin(cluster).all();
-        all.forEach((entity, values) -> values.forEach((key, value) -> quotas.put(new Quota(entity, key), value)));
+        for (var found : new QuotaAdmin(cluster).all()) {
+            var entity = new TreeMap<>(found.names());
+            found.values().forEach((key, value) -> quotas.put(new Quota(entity, key), value));
+        }
         return quotas;
     }
 
@@ -107,7 +110,7 @@ final class QuotaSync {
             Map<SortedMap<String, String>, Map<String, Double>> entities = new LinkedHashMap<>();
             some.forEach(quota -> entities.computeIfAbsent(quota.entity(), first -> new LinkedHashMap<>())
                     .put(quota.key(), changes.get(quota)));
-            new BulkQuotaAdmin(migration.target()).alter(entities).forEach((entity, result) -> {
+            new QuotaAdmin(migration.target()).alterAll(entities).forEach((entity, result) -> {
                 var asked = List.copyOf(entities.get(entity).keySet());
                 if (result.errorCode() == ErrorCode.NONE.code()) {
                     report.count(Copied.QUOTAS, asked.size());
