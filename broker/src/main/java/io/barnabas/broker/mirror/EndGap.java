@@ -5,8 +5,6 @@ import java.util.function.Consumer;
 
 import io.barnabas.broker.mirror.MirrorRules.Position;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.FetchRequest;
-import io.barnabas.protocol.message.FetchRequest.FetchTopic;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.message.ListOffsetsRequest;
@@ -33,7 +31,6 @@ import org.slf4j.LoggerFactory;
 final class EndGap {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorManager.class);
     private static final int CONSUMER = -1;
-    private static final int NO_SESSION = -1;
     private static final int PATIENCE_MS = 3_000;
 
     private final MirrorCopy copy;
@@ -63,16 +60,7 @@ final class EndGap {
 
     /** Precondition: the copy still has its leader. */
     void check() {
-        var topic = new FetchTopic()
-                .topic(copy.name().topic())
-                .topicId(copy.rules.sourceTopicId())
-                .partitions(List.of(copy.request(at, 1)));
-        var request = new FetchRequest()
-                .sessionEpoch(NO_SESSION)
-                .minBytes(1)
-                .maxWaitMs(PATIENCE_MS)
-                .maxBytes(1)
-                .topics(List.of(topic));
+        var request = copy.fetchAlone(copy.request(at, 1), PATIENCE_MS);
         mailbox.await(source.<FetchResponse>askAside(leader.brokerId(), request), this::fetched, this::giveUp);
     }
 

@@ -1,13 +1,14 @@
 package io.barnabas.broker.mirror;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.barnabas.broker.mirror.MirrorRules.Position;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.storage.file.StorageException;
@@ -19,6 +20,8 @@ import io.barnabas.storage.file.StorageException;
 final class MirrorCopy {
     /** After this silence, it is no longer known that the copy has everything. */
     static final long SILENCE_MS = 10_000;
+
+    private static final int NO_SESSION = -1;
 
     final Partition partition;
     final int leaderEpoch;
@@ -54,8 +57,12 @@ final class MirrorCopy {
     long uncomparedAt = MirrorRules.NONE;
 
     volatile String waiting;
-    /** How many offsets the source has deleted before they were copied. */
-    final AtomicLong skipped = new AtomicLong();
+    /** Whether the source has served offset 0. From then on, even an empty log can miss records. */
+    boolean hasBegun;
+    /** Whether its leader at the source compares epochs in a Fetch. Otherwise {@link SourceEpochChecks} does. */
+    boolean sendsEpoch;
+
+    final CopiedTransactions transactions;
 
     volatile long sourceEnd = MirrorRules.NONE;
     private volatile long heardMs;
@@ -68,22 +75,38 @@ final class MirrorCopy {
             MirrorTopicState state,
             MirrorRules rules,
             long fromOffset,
-            FollowerLead lead) {
+            FollowerLead lead,
+            long nowMs) {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.state = state;
         this.rules = rules;
         this.fromOffset = fromOffset;
         this.lead = lead;
+        this.transactions = new CopiedTransactions(nowMs);
         this.jumpTo = fromOffset;
     }
 
     /** Keeps what an earlier copy of the same log has learned. */
     void inherit(MirrorCopy earlier) {
-        skipped.set(earlier.skipped.get());
+        hasBegun = earlier.hasBegun;
         sourceEnd = earlier.sourceEnd;
         heardMs = earlier.heardMs;
         completeToMs = earlier.completeToMs;
+    }
+
+    /** A Fetch of this partition alone, without a session. */
+    FetchRequest fetchAlone(FetchPartition part, int maxWaitMs) {
+        var topic = new FetchRequest.FetchTopic()
+                .topic(name().topic())
+                .topicId(rules.sourceTopicId())
+                .partitions(List.of(part.partition(name().partition())));
+        return new FetchRequest()
+                .sessionEpoch(NO_SESSION)
+                .minBytes(1)
+                .maxWaitMs(maxWaitMs)
+                .maxBytes(part.partitionMaxBytes())
+                .topics(List.of(topic));
     }
 
     TopicPartition name() {
@@ -134,7 +157,7 @@ final class MirrorCopy {
                 .partition(name().partition())
                 .currentLeaderEpoch(leader.leaderEpoch())
                 .fetchOffset(at.offset())
-                .lastFetchedEpoch(at.epoch())
+                .lastFetchedEpoch(sendsEpoch ? at.epoch() : MirrorRules.NONE)
                 .partitionMaxBytes(maxBytes);
     }
 

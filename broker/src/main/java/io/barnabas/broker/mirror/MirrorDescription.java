@@ -120,12 +120,14 @@ final class MirrorDescription {
                 .lastStable(view.lastStableOffset())
                 .inSyncEnd(inSyncEnd)
                 .fullyInSync(partition.insyncReplicas() >= leadership.replicas().size());
+        var gaps = image.mirror().gaps(topic, index);
+        led.skippedRecords(gaps.missed()).unsureTransaction(gaps.unsureTransaction());
         var copy = copier == null ? null : copier.copyOf(partition);
         if (copy == null) {
             return led;
         }
         long sourceEnd = copy.sourceEnd;
-        led.sourceEnd(sourceEnd).skippedRecords(copy.skipped.get());
+        led.sourceEnd(sourceEnd);
         if (topic.state() == MirrorTopicState.COPYING) {
             led.lagMs(copy.lagMs(nowMs)).waiting(copy.whyItWaits());
         } else if (topic.state() == MirrorTopicState.STOPPED) {

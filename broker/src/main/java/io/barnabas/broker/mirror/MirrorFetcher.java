@@ -187,7 +187,7 @@ final class MirrorFetcher {
     }
 
     /**
-     * Version 12 of Fetch has no topic ids, so its records may belong to a new topic of the same name. They do not if the
+     * Up to version 12, Fetch has no topic ids, so its records may belong to a new topic of the same name. They do not if the
      * same broker still knows the old id afterwards.
      */
     private static Set<String> unconfirmedTopics(FetchResponse response, List<Part> parts) {

@@ -28,6 +28,8 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
     private final MirrorWriter writer;
     private final MirrorRate rate;
     private final MirrorMailbox mailbox;
+    private final CopyGapReports gaps;
+    private final SourceEpochChecks epochs;
     private final Consumer<MirrorCopy> stopped;
     private final Map<Integer, List<MirrorFetcher>> fetchers = new HashMap<>();
     /** Those with an {@link EndGap} under way. A second one would wait behind it, and fetch nothing meanwhile. */
@@ -42,12 +44,15 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
             MirrorWriter writer,
             MirrorRate rate,
             MirrorMailbox mailbox,
+            CopyGapReports gaps,
             Consumer<MirrorCopy> stopped) {
         this.source = source;
         this.offsets = offsets;
         this.writer = writer;
         this.rate = rate;
         this.mailbox = mailbox;
+        this.gaps = gaps;
+        this.epochs = new SourceEpochChecks(source, mailbox);
         this.stopped = stopped;
     }
 
@@ -61,22 +66,43 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
             return;
         }
         var verdict = source.locate(copy);
-        if (verdict.equals(copy.leader)) {
+        if (verdict.equals(copy.leader) && copy.sendsEpoch == source.comparesEpochs(copy.leader.brokerId())) {
             return;
         }
         withdraw(copy);
         if (verdict instanceof MirrorVerdict.FetchFrom leader) {
-            var fetcher = choose(leader.brokerId(), copy);
-            working += fetcher.size() == 0 ? 1 : 0;
-            copy.leader = leader;
-            copy.fetcher = fetcher;
-            fetcher.add(copy);
+            copy.sendsEpoch = source.comparesEpochs(leader.brokerId());
+            if (copy.sendsEpoch || copy.position().epoch() == MirrorRules.NONE) {
+                assign(copy, leader);
+            } else {
+                copy.busy = true;
+                epochs.check(copy, leader, result -> compared(copy, leader, result));
+            }
         } else {
             copy.waiting = verdict instanceof MirrorVerdict.Stop stop
                     ? stop.reason()
                     : ((MirrorVerdict.Wait) verdict).reason();
             source.refreshSoon();
         }
+    }
+
+    private void compared(MirrorCopy copy, MirrorVerdict.FetchFrom leader, MirrorVerdict result) {
+        if (result instanceof MirrorVerdict.AskForRange) {
+            offsets.explainRefusal(copy, leader, explanation -> settle(copy, explanation));
+        } else if (result.equals(leader) && copy.wantsRecords()) {
+            assign(copy, leader);
+            free(copy);
+        } else {
+            settle(copy, result);
+        }
+    }
+
+    private void assign(MirrorCopy copy, MirrorVerdict.FetchFrom leader) {
+        var fetcher = choose(leader.brokerId(), copy);
+        working += fetcher.size() == 0 ? 1 : 0;
+        copy.leader = leader;
+        copy.fetcher = fetcher;
+        fetcher.add(copy);
     }
 
     private void withdraw(MirrorCopy copy) {
@@ -90,7 +116,7 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
     }
 
     /**
-     * Topics without ids need version 12 of Fetch, and have a fetcher of their own. It has no session, because only a
+     * Topics without ids need Fetch 12 or older, and have a fetcher of their own. It has no session, because only a
      * request that names them shows which version it needs.
      */
     private MirrorFetcher choose(int brokerId, MirrorCopy copy) {
@@ -129,9 +155,9 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
             withdraw(copy);
             offsets.explainRefusal(copy, leader, explanation -> settle(copy, explanation));
         } else if (verdict instanceof MirrorVerdict.Jump jump) {
-            copy.jumpTo = jump.offset();
-            copy.uncomparedAt = jump.offset();
-            free(copy);
+            gaps.beforeJump(copy, jump.offset(), () -> jump(copy, jump.offset()), reason -> pause(copy, reason));
+        } else if (verdict instanceof MirrorVerdict.AskForTransactions ask) {
+            askForTransactions(copy, ask);
         } else if (verdict instanceof MirrorVerdict.Wait wait) {
             pause(copy, wait.reason());
         } else if (verdict instanceof MirrorVerdict.Stop stop) {
@@ -170,6 +196,21 @@ final class MirrorFetchers implements MirrorFetcher.Owner {
             free(copy);
         } else {
             settle(copy, written);
+        }
+    }
+
+    private void jump(MirrorCopy copy, long offset) {
+        copy.jumpTo = offset;
+        copy.uncomparedAt = offset;
+        free(copy);
+    }
+
+    private void askForTransactions(MirrorCopy copy, MirrorVerdict.AskForTransactions ask) {
+        withdraw(copy);
+        if (source.locate(copy) instanceof MirrorVerdict.FetchFrom leader) {
+            gaps.checkTransactions(copy, leader, ask.transactions(), () -> free(copy), reason -> pause(copy, reason));
+        } else {
+            free(copy);
         }
     }
 

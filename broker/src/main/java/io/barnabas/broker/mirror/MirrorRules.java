@@ -9,6 +9,7 @@ import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.message.OffsetForLeaderEpochResponse;
 import io.barnabas.protocol.record.RecordBatch;
 
 /**
@@ -25,7 +26,7 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
     /** The same in all formats. */
     private static final int MAGIC_AT = 16;
     /** So often the source must refuse an offset that it has. Its log may have changed between two requests. */
-    private static final int REFUSALS_TO_STOP = 3;
+    static final int REFUSALS_TO_STOP = 3;
 
     /**
      * Where a copy stands.
@@ -88,11 +89,8 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
             return refused(error);
         }
         if (data.divergingEpoch().epoch() >= 0) {
-            long end = data.divergingEpoch().endOffset();
-            return end < at.offset
-                    ? lost(end, at.offset)
-                    : new MirrorVerdict.Stop(unknownEpoch(at) + " Its epoch before that one is "
-                            + data.divergingEpoch().epoch() + " and ends at offset " + end + ".");
+            return diverged(
+                    at, data.divergingEpoch().epoch(), data.divergingEpoch().endOffset());
         }
         if (data.preferredReadReplica() >= 0) {
             return new MirrorVerdict.Wait("The source sends readers to a follower, but only a leader can be copied.");
@@ -100,6 +98,27 @@ record MirrorRules(TopicPartition name, Uuid sourceTopicId, int firstEpoch, long
         var records =
                 data.records() == null ? ByteBuffer.allocate(0) : data.records().buffer();
         return judgeBatches(at, records, data.highWatermark());
+    }
+
+    /** Judges where the last copied epoch ends at this leader, as version 12 of Fetch would. Returns the leader if it fits. */
+    MirrorVerdict judgeEpochEnd(
+            Position at, OffsetForLeaderEpochResponse.EpochEndOffset end, MirrorVerdict.FetchFrom leader) {
+        if (end.errorCode() != ErrorCode.NONE.code()) {
+            return refused(ErrorCode.of(end.errorCode()));
+        }
+        if (end.leaderEpoch() < 0 || end.endOffset() < 0) {
+            return new MirrorVerdict.AskForRange();
+        }
+        return end.leaderEpoch() < at.epoch || end.endOffset() < at.offset
+                ? diverged(at, end.leaderEpoch(), end.endOffset())
+                : leader;
+    }
+
+    private MirrorVerdict diverged(Position at, int epoch, long end) {
+        return end < at.offset
+                ? lost(end, at.offset)
+                : new MirrorVerdict.Stop(unknownEpoch(at) + " Its epoch before that one is " + epoch
+                        + " and ends at offset " + end + ".");
     }
 
     /** The batches before a bad one are stored. The next Fetch then begins with the bad one. */

@@ -1,6 +1,7 @@
 package io.barnabas.broker.mirror;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** What {@link MirrorRules} make of an answer of the source. */
 sealed interface MirrorVerdict {
@@ -15,6 +16,9 @@ sealed interface MirrorVerdict {
 
     /** The source does not have the offset or the epoch. Its first and last offset tell why. */
     record AskForRange() implements MirrorVerdict {}
+
+    /** The batches have a gap in which the markers of these transactions may have been. Nothing was stored. */
+    record AskForTransactions(List<CopiedTransactions.Endangered> transactions) implements MirrorVerdict {}
 
     /** Fetch from this offset, without comparing epochs: the source has deleted everything before it. */
     record Jump(long offset) implements MirrorVerdict {}

@@ -75,30 +75,20 @@ final class MirrorWriter {
             if (!(verdict instanceof MirrorVerdict.Append append)) {
                 finish(verdict);
             } else if (append.restartAt() == MirrorRules.NONE) {
-                append(append);
+                var endangered = copy.transactions.endangeredBy(append.batches(), copy.partition.log(), clock.nowMs());
+                if (endangered.isEmpty()) {
+                    append(append);
+                } else {
+                    finish(new MirrorVerdict.AskForTransactions(endangered));
+                }
             } else {
                 copy.partition.mirroring().restartAt(append.restartAt(), copy.leaderEpoch, refusal -> {
                     if (refusal == null) {
-                        reportSkipped(at);
                         onWorker(() -> append(append));
                     } else {
                         refuse(refusal);
                     }
                 });
-            }
-        }
-
-        /** What the source had deleted before the copy began, or the operator has left out, is no loss. */
-        private void reportSkipped(Position at) {
-            long from = Math.max(at.logEnd(), copy.fromOffset);
-            if (at.logEnd() > 0 && at.offset() > from) {
-                copy.skipped.addAndGet(at.offset() - from);
-                LOG.warn(
-                        "The source has deleted the offsets {} to {} of {} before they were copied. The copy begins anew"
-                                + " after them",
-                        from,
-                        at.offset() - 1,
-                        copy.name());
             }
         }
 
@@ -143,6 +133,7 @@ final class MirrorWriter {
             if (finished.compareAndSet(false, true)) {
                 mailbox.post(() -> {
                     if (verdict instanceof MirrorVerdict.Append) {
+                        copy.hasBegun |= asked.offset() == 0;
                         copy.heard(data.highWatermark(), clock.nowMs());
                     }
                     done.accept(verdict);

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +31,7 @@ import io.barnabas.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponsePartition;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.barnabas.protocol.mirror.SourceVersions;
 import io.barnabas.protocol.pacing.ExponentialBackoff;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.slf4j.Logger;
@@ -44,8 +47,6 @@ final class SourceCluster {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorManager.class);
     private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(50, 1_000);
     private static final long QUIET_PAUSE_MS = 5_000;
-    /** The first version that lets the source compare our last epoch with its log. */
-    private static final short OLDEST_FETCH = 12;
     /** The connection after those of the fetchers. */
     private static final int ASIDE = MirrorFetchers.PER_BROKER + 1;
 
@@ -61,6 +62,7 @@ final class SourceCluster {
     private final Map<TopicPartition, MetadataResponsePartition> partitions = new HashMap<>();
     private volatile Contact contact = new Contact(false, null);
 
+    private final Set<Integer> withOldFetch = new HashSet<>();
     private boolean refreshing;
     private boolean wanted;
     private long pauseMs = BACKOFF.firstMs();
@@ -135,7 +137,13 @@ final class SourceCluster {
         }
         // The log of a topic that has moved has the epochs of this cluster.
         int copiedEpoch = copy.wantsRecords() ? copy.highestEpoch() : MirrorRules.NONE;
-        return copy.rules.locate(topic, partitions.get(copy.name()), copiedEpoch);
+        var verdict = copy.rules.locate(topic, partitions.get(copy.name()), copiedEpoch);
+        return verdict instanceof MirrorVerdict.FetchFrom leader
+                        && leader.leaderEpoch() < 0
+                        && !comparesEpochs(leader.brokerId())
+                ? new MirrorVerdict.Wait(
+                        "The source tells no leader epoch, so a loss of records there would go unnoticed.")
+                : verdict;
     }
 
     void refreshIfOld() {
@@ -230,19 +238,34 @@ final class SourceCluster {
                     .clientSoftwareName("barnabas-mirror")
                     .clientSoftwareVersion("1");
             greetings.add(this.<ApiVersionsResponse>ask(brokerId, request)
-                    .thenAccept(versions -> requireFetch(brokerId, versions))
+                    .thenAccept(versions -> takeVersions(brokerId, versions))
                     .toCompletableFuture());
         }
         var all = CompletableFutures.allOf(greetings);
         mailbox.await(all, done -> greeted(null), this::greeted);
     }
 
-    private static void requireFetch(int brokerId, ApiVersionsResponse versions) {
-        if (versions.apiKeys().stream()
-                .anyMatch(api -> api.apiKey() == ApiKey.FETCH.id() && api.maxVersion() < OLDEST_FETCH)) {
-            throw new IllegalStateException("Broker " + brokerId + " of the source is too old: it lacks version "
-                    + OLDEST_FETCH + " of Fetch. Upgrade it to Kafka 2.8 or later.");
+    /** Any thread. */
+    private void takeVersions(int brokerId, ApiVersionsResponse versions) {
+        var newest = SourceVersions.in(versions);
+        if (newest.applyAsInt(ApiKey.FETCH) < 0) {
+            // A refusal lists no APIs. The handshake of the connection has checked them.
+            return;
         }
+        if (!SourceVersions.suffice(newest)) {
+            throw new IllegalStateException(
+                    "Broker " + brokerId + " of the source is too old. A source needs " + SourceVersions.NEEDED + ".");
+        }
+        mailbox.post(() -> {
+            if (SourceVersions.comparesEpochs(newest) ? withOldFetch.remove(brokerId) : withOldFetch.add(brokerId)) {
+                refreshSoon();
+            }
+        });
+    }
+
+    /** Assumed until a broker has told its versions. A Fetch that names an epoch fails in an older version. */
+    boolean comparesEpochs(int brokerId) {
+        return !withOldFetch.contains(brokerId);
     }
 
     private void greeted(String problem) {

@@ -50,7 +50,8 @@ final class SourceCopier {
         offsets = new SourceOffsets(source, mailbox, context.clock());
         stops = new StopRequests(context, mailbox);
         var writer = new MirrorWriter(mailbox, context.clock(), copiedBytes);
-        fetchers = new MirrorFetchers(source, offsets, writer, rate, mailbox, stops::send);
+        fetchers = new MirrorFetchers(
+                source, offsets, writer, rate, mailbox, new CopyGapReports(context, source, mailbox), stops::send);
     }
 
     void start() {
@@ -142,7 +143,8 @@ final class SourceCopier {
                 topic.state(),
                 new MirrorRules(partition.name(), topic.sourceTopicId(), topic.firstEpoch(), firstProducerId),
                 topic.fromOffset(partition.name().partition()),
-                new FollowerLead(context.maxLagMs(), mailbox.steadyMs()));
+                new FollowerLead(context.maxLagMs(), mailbox.steadyMs()),
+                mailbox.nowMs());
         if (known != null) {
             copy.inherit(known);
         }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -49,7 +50,11 @@ final class SourceOffsets {
         int refusals = ++copy.refusals;
         var question = List.of(new Question(copy, leader.leaderEpoch()));
         var starts = list(leader.brokerId(), question, CONSUMER, EARLIEST);
-        var ends = list(leader.brokerId(), question, DEBUGGING_CONSUMER, LATEST);
+        // Not every source serves that reader. The high watermark will do once the refusal has proven to last.
+        var ends = list(leader.brokerId(), question, DEBUGGING_CONSUMER, LATEST)
+                .thenCompose(found -> found.isEmpty() && refusals >= MirrorRules.REFUSALS_TO_STOP
+                        ? list(leader.brokerId(), question, CONSUMER, LATEST)
+                        : CompletableFuture.completedFuture(found));
         var name = copy.name();
         var verdict = starts.thenCombine(
                 ends,

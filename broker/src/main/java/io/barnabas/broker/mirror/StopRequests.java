@@ -17,18 +17,22 @@ final class StopRequests {
         this.mailbox = mailbox;
     }
 
+    static StopMirrorRequest about(MirrorCopy copy, MirrorContext context) {
+        var id = copy.partition.id();
+        return new StopMirrorRequest()
+                .brokerId(context.cluster().brokerId())
+                .topicId(id.topicId())
+                .partition(id.partition())
+                .leaderEpoch(copy.leaderEpoch);
+    }
+
     /** The answer does not matter: the caller repeats this until the metadata has ended the copy. */
     void send(MirrorCopy copy) {
         var id = copy.partition.id();
         if (!underWay.add(id.topicId())) {
             return;
         }
-        var request = new StopMirrorRequest()
-                .brokerId(context.cluster().brokerId())
-                .topicId(id.topicId())
-                .partition(id.partition())
-                .leaderEpoch(copy.leaderEpoch)
-                .reason(copy.stopReason);
+        var request = about(copy, context).reason(copy.stopReason);
         mailbox.await(
                 context.controller().ask(request),
                 answer -> underWay.remove(id.topicId()),

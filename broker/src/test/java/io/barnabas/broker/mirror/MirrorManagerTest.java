@@ -65,7 +65,7 @@ class MirrorManagerTest extends ScriptedMirror {
 
     @Test
     void aSourceWithAnOldFetchIsNotReached() {
-        source.newestFetch = 11;
+        source.newestFetch = 10;
         start();
         pass(1_000);
         assertTrue(mirrors.describe(false).sourceProblem().contains("too old"));

@@ -4,13 +4,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.controlplane.Cluster;
+import io.barnabas.broker.controlplane.channel.ControllerChannel;
 import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.WriteMode;
 import io.barnabas.broker.testing.HandRunPartitions;
+import io.barnabas.metadata.controller.mirror.MirrorChange;
+import io.barnabas.metadata.controller.mirror.MirrorStates;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MirrorRecords;
 import io.barnabas.metadata.image.MirroredTopic;
@@ -18,6 +22,7 @@ import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.StopMirrorRequest;
+import io.barnabas.protocol.message.StopMirrorResponse;
 import io.barnabas.protocol.metadata.PartitionRecord;
 import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.protocol.mirror.MirrorFence;
@@ -44,21 +49,46 @@ abstract class ScriptedMirror {
     List<Integer> replicas = List.of(1);
     LogConfig config = LogConfig.DEFAULTS;
     long rateBytes;
+    boolean confirmsGaps = true;
 
     @BeforeEach
     void open(@TempDir Path directory) {
         partitions = new HandRunPartitions(directory);
-        mirrors = new MirrorManager(new MirrorContext(
+        mirrors = newManager();
+    }
+
+    private MirrorManager newManager() {
+        return new MirrorManager(new MirrorContext(
                 cluster,
                 partitions.partitions(),
-                (context, request) -> {
-                    stops.add((StopMirrorRequest) request);
-                    return CompletableFuture.failedFuture(new IllegalStateException("No controller is active"));
-                },
+                (context, request) -> decide((StopMirrorRequest) request),
                 (mirror, addresses) -> source,
                 time,
                 time,
                 30_000));
+    }
+
+    private CompletionStage<ControllerChannel.Answer> decide(StopMirrorRequest request) {
+        if (request.reason().isEmpty()) {
+            var change = new MirrorChange(cluster.image(), time.nowMs());
+            MirrorStates.noteGap(change, topic, request);
+            publish(change.records());
+            if (confirmsGaps) {
+                return CompletableFuture.completedFuture(new ControllerChannel.Answer(
+                        new StopMirrorResponse(), cluster.image().index()));
+            }
+        } else {
+            stops.add(request);
+        }
+        return CompletableFuture.failedFuture(new IllegalStateException("No controller is active"));
+    }
+
+    /** Keeps only the log and the metadata. */
+    void restart() {
+        mirrors.close();
+        source.closed = false;
+        mirrors = newManager();
+        change(MirrorRecords::touch);
     }
 
     @AfterEach

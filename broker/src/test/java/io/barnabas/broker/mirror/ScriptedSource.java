@@ -49,6 +49,7 @@ final class ScriptedSource implements Peers {
     int throttleTimeMs;
     List<Integer> brokerIds = List.of(0, 1);
     boolean mayRead = true;
+    boolean servesDebugger = true;
     /** Of the next records. */
     long timestampMs = SourceBatches.TIMESTAMP_MS;
     /** A Fetch that does not wait so long gets no records, as from remote storage. */
@@ -57,6 +58,7 @@ final class ScriptedSource implements Peers {
     ErrorCode searchError = ErrorCode.NONE;
 
     int fetches;
+    int epochQuestions;
     boolean closed;
 
     private final SteppedTime time;
@@ -80,6 +82,9 @@ final class ScriptedSource implements Peers {
         var answer = new CompletableFuture<R>();
         long waitMs = 1;
         if (request instanceof FetchRequest fetch) {
+            if (newestFetch < 12 && fetch.topics().get(0).partitions().get(0).lastFetchedEpoch() >= 0) {
+                return CompletableFuture.failedFuture(new PeerException("This version has no such field", false));
+            }
             fetches++;
             boolean hasAll = fetch.topics().get(0).partitions().get(0).fetchOffset() == end;
             waitMs += hasAll && mayRead ? fetch.maxWaitMs() : Math.min(readMs, fetch.maxWaitMs());
@@ -114,10 +119,14 @@ final class ScriptedSource implements Peers {
         }
         if (request instanceof ListOffsetsRequest list) {
             var partition = find(list.topics().get(0).partitions().get(0).timestamp());
+            if (list.replicaId() == -2 && !servesDebugger) {
+                partition.errorCode(ErrorCode.INVALID_REQUEST.code());
+            }
             var topic = new ListOffsetsResponse.ListOffsetsTopicResponse().name("t");
             return new ListOffsetsResponse().topics(List.of(topic.partitions(List.of(partition))));
         }
         if (request instanceof OffsetForLeaderEpochRequest ask) {
+            epochQuestions++;
             int epoch = epochs.floorKey(ask.topics().get(0).partitions().get(0).leaderEpoch());
             var partition = new OffsetForLeaderEpochResponse.EpochEndOffset().leaderEpoch(epoch);
             var topic = new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult().topic("t");
@@ -125,7 +134,15 @@ final class ScriptedSource implements Peers {
                     .topics(List.of(topic.partitions(List.of(partition.endOffset(endOf(epoch))))));
         }
         var fetch = new ApiVersionsResponse.ApiVersion().apiKey(ApiKey.FETCH.id());
-        return new ApiVersionsResponse().apiKeys(List.of(fetch.maxVersion(newestFetch)));
+        return new ApiVersionsResponse()
+                .apiKeys(List.of(
+                        fetch.maxVersion(newestFetch),
+                        new ApiVersionsResponse.ApiVersion()
+                                .apiKey(ApiKey.METADATA.id())
+                                .maxVersion((short) 11),
+                        new ApiVersionsResponse.ApiVersion()
+                                .apiKey(ApiKey.OFFSET_FOR_LEADER_EPOCH.id())
+                                .maxVersion((short) 4)));
     }
 
     private ListOffsetsResponse.ListOffsetsPartitionResponse find(long timestamp) {

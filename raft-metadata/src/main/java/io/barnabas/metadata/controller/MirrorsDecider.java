@@ -82,7 +82,11 @@ final class MirrorsDecider {
         }
         try {
             var change = new MirrorChange(image, nowMs);
-            MirrorStates.stop(change, topic, request.reason());
+            if (request.missedTo() > 0 || request.unsureTransaction() >= 0) {
+                MirrorStates.noteGap(change, topic, request);
+            } else {
+                MirrorStates.stop(change, topic, request.reason());
+            }
             return Decision.of(change.records(), new StopMirrorResponse());
         } catch (ApiException refusal) {
             return refused(refusal.error());

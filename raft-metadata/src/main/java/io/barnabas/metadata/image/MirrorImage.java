@@ -8,6 +8,8 @@ import java.util.TreeMap;
 
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.MirrorCountersRecord;
+import io.barnabas.protocol.metadata.MirrorNoteRecord;
+import io.barnabas.protocol.mirror.CopyGapNotes;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 /**
@@ -93,6 +95,18 @@ public final class MirrorImage {
         return note != null && note.topicId().equals(topic.topicId())
                 ? note.fetchedUpTo()
                 : Math.max(0, topic.movedAt(partition));
+    }
+
+    /** One note, which the caller must not change. */
+    public Optional<MirrorNoteRecord> note(MirrorNoteKind kind, String subject) {
+        return Optional.ofNullable(stored.notes().get(kind.keyFor(subject)))
+                .filter(note -> MirrorNoteKind.of(note) == kind);
+    }
+
+    /** What the leaders of a partition could not copy. */
+    public MirrorNoteRecord.PartitionGaps gaps(MirroredTopic topic, int partition) {
+        return CopyGapNotes.find(
+                note(MirrorNoteKind.GAPS, CopyGapNotes.subject(topic.name(), partition)), topic.topicId(), partition);
     }
 
     /** Where the producer ids of this cluster begin; 0 if no mirror has raised them. It outlasts the mirror. */

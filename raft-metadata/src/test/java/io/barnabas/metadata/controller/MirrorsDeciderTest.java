@@ -174,6 +174,33 @@ class MirrorsDeciderTest {
         assertEquals(POLICY_VIOLATION, stop(id, 0, leader, FIRST_EPOCH + 1));
     }
 
+    @Test
+    void missedOffsetsCountOnceAndOnlyForTheirCopy() {
+        assertEquals(10, missed(0, 10, 20));
+        assertEquals(10, missed(0, 10, 20));
+        assertEquals(List.of(), bench.records);
+        assertEquals(17, missed(0, 8, 25), "a new leader with a shorter log");
+        assertEquals(3, missed(1, 0, 3));
+        assertEquals(27, missed(0, 40, 50));
+        assertEquals(27, missed(0, 10, 20), "a late request");
+        assertEquals(27, missed(0, 70, 60), "no range");
+        assertEquals(COPYING, bench.topic("t").state());
+        bench.succeed("t", MirrorAction.RECOPY);
+        assertEquals(0, bench.mirror().gaps(bench.topic("t"), 0).missed());
+    }
+
+    private long missed(int partition, long from, long to) {
+        var report = new StopMirrorRequest()
+                .topicId(Deciders.idOf("t"))
+                .partition(partition)
+                .brokerId(bench.image.topics().byName("t").partition(partition).leader())
+                .leaderEpoch(FIRST_EPOCH)
+                .missedFrom(from)
+                .missedTo(to);
+        bench.commit(bench.decider().stop(bench.image, report, 0));
+        return bench.mirror().gaps(bench.topic("t"), partition).missed();
+    }
+
     private ErrorCode stop(Uuid topic, int partition, int broker, int epoch) {
         var request = new StopMirrorRequest()
                 .topicId(topic)

@@ -31,6 +31,8 @@ public enum MirrorNoteKind {
     SYNC_PROBLEM(7, "problem.sync"),
     /** How far the records that the source got after the move of a partition have been fetched. */
     LATE_RECORDS(8, "late-records."),
+    /** What the leaders of a topic could not copy: see {@link CopyGapNotes}. */
+    GAPS(12, "gaps."),
     /** Anything else, which AlterMirror accepts too. No command of ours writes it. */
     TEXT(0, "");
 
@@ -82,6 +84,7 @@ public enum MirrorNoteKind {
                         .mapToObj(at -> HexFormat.of().formatHex(note.hashes(), at, at + note.hashBytes()))
                         .collect(Collectors.joining(" "));
             case HALFWAY -> "true";
+            case GAPS -> CopyGapNotes.text(note);
             case FENCE_ACLS ->
                 Stream.of(note.madeAllowAcl() ? "allow" : "", note.madeDenyAcl() ? "deny" : "")
                         .filter(word -> !word.isEmpty())
@@ -120,6 +123,7 @@ public enum MirrorNoteKind {
                 note.hashBytes(Math.max(1, words[0].length() / 2))
                         .hashes(HexFormat.of().parseHex(String.join("", words)));
             case HALFWAY -> note;
+            case GAPS -> CopyGapNotes.filled(note, words);
             case FENCE_ACLS -> note.madeAllowAcl(text.contains("allow")).madeDenyAcl(text.contains("deny"));
             case WAY_BACK ->
                 note.topicId(Uuid.parse(words[0]))

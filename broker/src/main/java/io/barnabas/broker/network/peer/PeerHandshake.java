@@ -22,6 +22,7 @@ import io.barnabas.protocol.message.DescribeClusterRequest;
 import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.protocol.mirror.SourceVersions;
 import io.barnabas.protocol.wire.ApiMessage;
 import io.barnabas.protocol.wire.MalformedMessageException;
 import io.netty.buffer.ByteBuf;
@@ -41,8 +42,6 @@ final class PeerHandshake extends ChannelInboundHandlerAdapter {
     private static final String WRONG_NODE = "another node answers at this address";
     /** A Barnabas source must take this broker for a client, and not for one of its nodes. */
     private static final String CLIENT_SOFTWARE_NAME = "barnabas-mirror";
-    /** Older versions cannot tell that the source's log has diverged from the copy. */
-    private static final short OLDEST_FETCH_OF_SOURCE = 12;
 
     private static final int CORRELATION_ID = 0;
     private static final short DESCRIBE_CLUSTER_VERSION = 1;
@@ -222,8 +221,8 @@ final class PeerHandshake extends ChannelInboundHandlerAdapter {
         short version = handshake.versionOf(ApiKey.METADATA);
         if (version == ConnectionHandshake.NO_VERSION) {
             fail("this port is for controllers. Use the port for clients");
-        } else if (handshake.versionOf(ApiKey.FETCH) < OLDEST_FETCH_OF_SOURCE) {
-            fail("it is too old. A source must be Kafka 2.8 or newer");
+        } else if (!SourceVersions.suffice(handshake::versionOf)) {
+            fail("it is too old. A source needs " + SourceVersions.NEEDED);
         } else {
             ask(new Step(new MetadataRequest().topics(List.of()), version));
         }

@@ -249,10 +249,10 @@ class SourceConnectionsIT {
     @Test
     void aSourceThatIsTooOldIsRefused() throws Exception {
         try (var old = new FakePeer()) {
-            old.newestVersion = 11;
+            old.newestVersion = 10;
             var address = new HostPort("127.0.0.1", old.port());
             connect(address.toString(), address, clusterId, false);
-            assertFails(BOOTSTRAP, "Kafka 2.8 or newer");
+            assertFails(BOOTSTRAP, "Kafka 2.8 or later");
         }
     }
 

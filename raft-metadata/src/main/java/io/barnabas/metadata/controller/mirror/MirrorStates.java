@@ -5,7 +5,10 @@ import java.util.Arrays;
 import io.barnabas.metadata.controller.decision.ChangeNote;
 import io.barnabas.metadata.image.MirroredTopic;
 import io.barnabas.protocol.message.AlterMirrorRequest.MirrorTopicChange;
+import io.barnabas.protocol.message.StopMirrorRequest;
+import io.barnabas.protocol.mirror.CopyGapNotes;
 import io.barnabas.protocol.mirror.MirrorFence;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
 import static io.barnabas.metadata.controller.mirror.MirrorChange.invalid;
@@ -29,6 +32,21 @@ public final class MirrorStates {
             var kept = reason.length() > MAX_REASON_CHARS ? reason.substring(0, MAX_REASON_CHARS) : reason;
             change.mirror().put(topic.inState(MirrorTopicState.STOPPED, ChangeNote.printable(kept), change.nowMs()));
         }
+    }
+
+    /** The number of partitions bounds these notes, so they are never refused for lack of room. */
+    public static void noteGap(MirrorChange change, MirroredTopic topic, StopMirrorRequest report) {
+        if (!topic.isMirrored()) {
+            throw notNow(topic, "miss records");
+        }
+        if (report.missedFrom() < 0 || report.missedFrom() > report.missedTo()) {
+            throw invalid("The missed offsets of topic " + topic.name() + " are no range.");
+        }
+        var known = change.image()
+                .mirror()
+                .note(MirrorNoteKind.GAPS, CopyGapNotes.subject(topic.name(), report.partition()));
+        var note = CopyGapNotes.with(known, topic.name(), report);
+        change.mirror().note(MirrorNoteKind.key(note), MirrorNoteKind.text(note));
     }
 
     public static void setFence(MirrorChange change, MirroredTopic topic) {

@@ -14,16 +14,12 @@ import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.message.ApiKey;
-import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import io.barnabas.protocol.message.MetadataResponse;
+import io.barnabas.protocol.mirror.SourceVersions;
 
 /** Looks at the brokers: whether they answer, their release, their features and their settings. */
 final class BrokerSurvey {
-    /** From this version on, a fetch learns that the source has truncated its log. */
-    private static final int OLDEST_FETCH = 12;
-
     private static final String METADATA_VERSION = "metadata.version";
     /** Kafka's default of {@code transaction.max.timeout.ms}. */
     private static final long LONGEST_TRANSACTION_MS = 900_000;
@@ -68,17 +64,12 @@ final class BrokerSurvey {
                 Section.DIFFERENCES,
                 "Barnabas does not have these features, or not at this level",
                 features.entrySet());
-        versions.values().removeIf(BrokerSurvey::isNewEnough);
+        versions.values().removeIf(response -> SourceVersions.suffice(SourceVersions.in(response)));
         report.add(
                 Section.OBSTACLES,
-                "The source needs Apache Kafka 2.8 or later. Upgrade these brokers, which lack Fetch " + OLDEST_FETCH,
+                "The source needs " + SourceVersions.NEEDED + ". Upgrade these brokers",
                 versions.keySet());
         return versions.isEmpty() && !answering.isEmpty();
-    }
-
-    private static boolean isNewEnough(ApiVersionsResponse response) {
-        return response.apiKeys().stream()
-                .anyMatch(api -> api.apiKey() == ApiKey.FETCH.id() && api.maxVersion() >= OLDEST_FETCH);
     }
 
     Set<Integer> answering() {
