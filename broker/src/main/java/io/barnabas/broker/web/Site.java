@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.WaitDeadline;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
@@ -93,7 +92,7 @@ public record Site(
     /** Connects when the client is first used. */
     Client connect(ClientSecurity security) {
         var client = new Client(own == null ? brokers.get() : List.of(own), "admin-page", LIMITS, security);
-        client.waitForQuotasUntil(WaitDeadline.in(QUOTAS_MS));
+        client.waitForQuotasUntil(client.clock().deadlineIn(QUOTAS_MS));
         if (own != null) {
             client.useAddress(nodeId, own);
         }

@@ -17,7 +17,6 @@ import io.barnabas.broker.client.RecordPartitioner;
 import io.barnabas.broker.client.TopicAdmin;
 import io.barnabas.broker.client.TopicWriter;
 import io.barnabas.broker.client.Topics;
-import io.barnabas.broker.client.WaitDeadline;
 import io.barnabas.broker.client.WriterSettings;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.JaasLookup;
@@ -200,7 +199,7 @@ class OwnClientIT {
         brokers.both(broker -> {
             use(broker, "USERS", scram(), LONG_MS, client -> {
                 client.ask(1, new ListGroupsRequest());
-                var end = WaitDeadline.in(2 * SESSION_MS);
+                var end = client.clock().deadlineIn(2 * SESSION_MS);
                 Wait.until(() -> {
                     boolean isOver = end.hasPassed();
                     client.ask(1, new ListGroupsRequest());

@@ -83,7 +83,7 @@ final class BatchSender {
             Client.check(registration.response().errorCode(), null);
             producer = registration.response();
         } catch (ApiException e) {
-            nextRegistration = WaitDeadline.in(settings.retries().backoffMs());
+            nextRegistration = client.clock().deadlineIn(settings.retries().backoffMs());
             if (!ErrorCategories.isTemporary(e.error())) {
                 queues.forEach(queue -> fates.lost(queue.clear(), e));
             }

@@ -84,7 +84,7 @@ final class ClassicMembership implements GroupMembership {
                         .memberId(memberId)
                         .groupInstanceId(settings.instanceId()));
         mustJoin = !isCurrent(response.errorCode());
-        nextHeartbeat = WaitDeadline.in(settings.classic().heartbeatMs());
+        nextHeartbeat = client.clock().deadlineIn(settings.classic().heartbeatMs());
     }
 
     /** Returns false if an error asks the member to join again, and throws other errors. */
@@ -161,7 +161,7 @@ final class ClassicMembership implements GroupMembership {
                                     + ", which leads the group, has sent a malformed assignment."
                                     + " Stop that member, or use another group."));
             mustJoin = false;
-            nextHeartbeat = WaitDeadline.in(settings.classic().heartbeatMs());
+            nextHeartbeat = client.clock().deadlineIn(settings.classic().heartbeatMs());
         }
     }
 

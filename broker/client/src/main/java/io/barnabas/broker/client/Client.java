@@ -74,6 +74,7 @@ public final class Client implements AutoCloseable {
         }
     }
 
+    private final ClientPlatform platform;
     private final ClusterChannel channel;
     private final RetryPolicy patience;
     private final Map<String, Integer> coordinators = new HashMap<>();
@@ -104,14 +105,20 @@ public final class Client implements AutoCloseable {
      * @param security closed by the caller, after this client
      */
     public Client(List<HostPort> bootstrap, String clientId, Limits limits, ClientSecurity security) {
-        var network = new ClientNetwork(clientId, limits.responseMs(), security);
-        clock = new SystemClientClock(() -> patience().isOver(), network::poll);
+        this(bootstrap, clientId, limits, security, ClientPlatform.SYSTEM);
+    }
+
+    Client(List<HostPort> bootstrap, String clientId, Limits limits, ClientSecurity security, ClientPlatform platform) {
+        this.platform = platform;
+        clock = platform.clock(() -> patience().isOver(), ms -> network().poll(ms));
+        var network = new ClientNetwork(platform.links(clock), clock, clientId, limits.responseMs(), security);
         patience = new RetryPolicy(clock, limits);
         channel = new SocketClusterChannel(network, new NodeConnections(network, bootstrap), patience, this::name);
     }
 
     /** A client with another network and another time. It serves all but {@link TopicWriter} and {@link PartitionReader}. */
     public Client(ClusterChannel channel, ClientClock clock, Limits limits) {
+        platform = ClientPlatform.SYSTEM;
         this.channel = channel;
         this.clock = clock;
         patience = new RetryPolicy(clock, limits);
@@ -383,6 +390,10 @@ public final class Client implements AutoCloseable {
             return sockets;
         }
         throw new IllegalStateException("This client has no sockets");
+    }
+
+    ClientPlatform platform() {
+        return platform;
     }
 
     RetryPolicy patience() {

@@ -1,8 +1,5 @@
 package io.barnabas.broker.client;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +12,8 @@ final class ClientNetwork implements AutoCloseable {
     /** Time limits are checked at least this often. */
     static final int TICK_MS = 50;
 
+    private final LinkSelector links;
+    private final ClientClock clock;
     private final String clientId;
     private final int setupMs;
     private final ClientSecurity security;
@@ -22,10 +21,10 @@ final class ClientNetwork implements AutoCloseable {
     /** The addresses whose next connection asks whether it must log in. */
     private final Set<HostPort> mayNeedLogin = new HashSet<>();
 
-    private Selector selector;
-
     /** @param setupMs how long a node may be silent during the handshake */
-    ClientNetwork(String clientId, int setupMs, ClientSecurity security) {
+    ClientNetwork(LinkSelector links, ClientClock clock, String clientId, int setupMs, ClientSecurity security) {
+        this.links = links;
+        this.clock = clock;
         this.security = security;
         this.clientId = clientId;
         this.setupMs = setupMs;
@@ -34,7 +33,7 @@ final class ClientNetwork implements AutoCloseable {
     /** Begins to connect. Requests can be added at once. */
     Connection open(HostPort address) {
         forgetClosed();
-        var connection = new Connection(selector(), address, clientId, setupMs, security);
+        var connection = new Connection(links, clock, address, clientId, setupMs, security);
         if (mayNeedLogin.remove(address)) {
             connection.askForLogin();
         }
@@ -48,16 +47,7 @@ final class ClientNetwork implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) {
             throw new IllegalStateException("The thread of the client was interrupted");
         }
-        try {
-            if (maxWaitMs > 0) {
-                selector().select(Math.min(maxWaitMs, TICK_MS));
-            } else {
-                selector().selectNow();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        selector.selectedKeys().clear();
+        links.select(Math.min(maxWaitMs, TICK_MS));
         connections.forEach(Connection::advance);
         forgetClosed();
     }
@@ -71,27 +61,13 @@ final class ClientNetwork implements AutoCloseable {
         connections.removeIf(connection -> !connection.isOpen());
     }
 
-    private Selector selector() {
-        try {
-            if (selector == null) {
-                selector = Selector.open();
-            }
-            return selector;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    ClientClock clock() {
+        return clock;
     }
 
     @Override
     public void close() {
         connections.forEach(Connection::close);
-        try {
-            if (selector != null) {
-                selector.close();
-            }
-        } catch (IOException e) {
-            // Nothing is left to select, so this failure does not matter.
-        }
-        selector = null;
+        links.close();
     }
 }

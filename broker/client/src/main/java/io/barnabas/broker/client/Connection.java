@@ -1,13 +1,10 @@
 package io.barnabas.broker.client;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Selector;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
 
 import io.barnabas.broker.client.security.ClientSecurity;
@@ -37,6 +34,7 @@ final class Connection implements AutoCloseable {
     /** All brokers since Kafka 2.4 know this version, so most handshakes need one request. */
     private static final short GREETING_VERSION = 3;
 
+    private final ClientClock clock;
     private final HostPort address;
     private final String clientId;
     private final int setupMs;
@@ -65,7 +63,14 @@ final class Connection implements AutoCloseable {
     private record Sent(ApiKey api, short version, int silenceMs, long nanos) {}
 
     /** @param setupMs how long the node may be silent during the handshake */
-    Connection(Selector selector, HostPort address, String clientId, int setupMs, ClientSecurity security) {
+    Connection(
+            LinkSelector links,
+            ClientClock clock,
+            HostPort address,
+            String clientId,
+            int setupMs,
+            ClientSecurity security) {
+        this.clock = clock;
         this.address = address;
         this.clientId = clientId;
         this.setupMs = setupMs;
@@ -77,8 +82,7 @@ final class Connection implements AutoCloseable {
                 security.mechanism().orElse(null));
         step = handshake.first();
         try {
-            var candidates = List.of(InetAddress.getAllByName(address.host()));
-            var tcp = new TcpLink(selector, candidates, address.port(), Math.min(CONNECT_TIMEOUT_MS, setupMs));
+            var tcp = links.open(address, Math.min(CONNECT_TIMEOUT_MS, setupMs));
             link = security.usesTls() ? TlsLink.over(tcp, address, security) : tcp;
         } catch (UnknownHostException e) {
             failure = "there is no host with this name";
@@ -161,7 +165,7 @@ final class Connection implements AutoCloseable {
             } while (maySend());
             // A large message may take longer than the limit, as long as its bytes keep moving.
             if (underWay != null && moved) {
-                silence = WaitDeadline.in(underWay.silenceMs());
+                silence = clock.deadlineIn(underWay.silenceMs());
             } else if (underWay != null && silence.hasPassed()) {
                 throw new SocketTimeoutException();
             }
@@ -178,7 +182,7 @@ final class Connection implements AutoCloseable {
     }
 
     private void beginNext() {
-        if (maySend() && handshake.isLoginDue(System.nanoTime())) {
+        if (maySend() && handshake.isLoginDue(clock.nanoTime())) {
             step = handshake.login();
         }
         if (underWay == null && step != null) {
@@ -239,8 +243,8 @@ final class Connection implements AutoCloseable {
         writer.chunks()
                 .forEach(chunk -> unwritten.add(((Chunk.Bytes) chunk).buffer().slice()));
         unwritten.element().putInt(0, writer.sizeBytes() - Integer.BYTES);
-        underWay = new Sent(api, version, silenceMs, System.nanoTime());
-        silence = WaitDeadline.in(silenceMs);
+        underWay = new Sent(api, version, silenceMs, clock.nanoTime());
+        silence = clock.deadlineIn(silenceMs);
     }
 
     private boolean write() throws IOException {
@@ -304,7 +308,7 @@ final class Connection implements AutoCloseable {
         ResponseHeader.read(reader, underWay.api().responseHeaderVersion(underWay.version()));
         var message = underWay.api().readResponse(reader, underWay.version());
         wasAnswered = true;
-        throttle = WaitDeadline.in(message.throttleTimeMs());
+        throttle = clock.deadlineIn(message.throttleTimeMs());
         exchanges.element().take(message);
         if (exchanges.element().isDone()) {
             exchanges.remove();

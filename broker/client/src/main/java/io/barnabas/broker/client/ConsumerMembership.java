@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -22,7 +21,7 @@ final class ConsumerMembership implements GroupMembership {
     private final Topics topics;
     private final OwnedPartitions owned;
     private final GroupMemberSettings settings;
-    private String memberId = UUID.randomUUID().toString();
+    private String memberId;
     private int epoch = JOIN;
     private List<String> subscribed = List.of();
     /** An assignment that is not in effect yet; null for none. */
@@ -37,6 +36,7 @@ final class ConsumerMembership implements GroupMembership {
         this.topics = topics;
         this.owned = owned;
         this.settings = settings;
+        memberId = client.platform().uniqueId().toString();
     }
 
     @Override
@@ -64,7 +64,7 @@ final class ConsumerMembership implements GroupMembership {
         Client.check(response.errorCode(), response.errorMessage());
         memberId = response.memberId() == null ? memberId : response.memberId();
         epoch = response.memberEpoch();
-        nextHeartbeat = WaitDeadline.in(response.heartbeatIntervalMs());
+        nextHeartbeat = client.clock().deadlineIn(response.heartbeatIntervalMs());
         if (response.assignment() != null) {
             target = response.assignment().topicPartitions();
         }

@@ -38,8 +38,8 @@ final class ControllerProbe implements AutoCloseable {
 
     private final ClientNetwork network;
     private final HostPort broker;
-    private WaitDeadline begin = WaitDeadline.in(BEGIN_MS);
-    private WaitDeadline verdict = WaitDeadline.in(VERDICT_MS);
+    private WaitDeadline begin;
+    private WaitDeadline verdict;
     private boolean isOver;
     private Connection connection;
     private InFlightRequest<DescribeQuorumResponse> question;
@@ -47,6 +47,8 @@ final class ControllerProbe implements AutoCloseable {
     ControllerProbe(ClientNetwork network, HostPort broker, ApiMessage request) {
         this.network = network;
         this.broker = broker;
+        begin = network.clock().deadlineIn(BEGIN_MS);
+        verdict = network.clock().deadlineIn(VERDICT_MS);
         isOver = ApiKey.of(request.apiKey()).filter(FORWARDED::contains).isEmpty();
     }
 
@@ -71,8 +73,8 @@ final class ControllerProbe implements AutoCloseable {
     private void askAgainLater() {
         connection.close();
         question = null;
-        begin = WaitDeadline.in(BEGIN_MS);
-        verdict = WaitDeadline.in(VERDICT_MS);
+        begin = network.clock().deadlineIn(BEGIN_MS);
+        verdict = network.clock().deadlineIn(VERDICT_MS);
     }
 
     private boolean wasNotForwarded() {

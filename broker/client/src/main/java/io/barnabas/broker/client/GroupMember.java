@@ -47,7 +47,7 @@ public final class GroupMember implements RecordSource {
                 ? classic()
                 : new ConsumerMembership(client, topics, owned, settings);
         mayFallBack = settings.protocol() == Protocol.EITHER;
-        nextCommit = WaitDeadline.in(settings.commitIntervalMs());
+        nextCommit = client.clock().deadlineIn(settings.commitIntervalMs());
         subscription.watch(reader.leaders());
     }
 
@@ -80,19 +80,19 @@ public final class GroupMember implements RecordSource {
 
     private void attend() {
         var topics = subscription.topics(reader.leaders());
-        var silence = WaitDeadline.in(RESPONSE_MS / 2);
+        var silence = client.clock().deadlineIn(RESPONSE_MS / 2);
         try {
             run(Client.Limits.once(Math.min(RESPONSE_MS, client.responseMs())), () -> {
                 membership.advance(topics);
                 if (nextCommit.hasPassed()) {
-                    nextCommit = WaitDeadline.in(settings.commitIntervalMs());
+                    nextCommit = client.clock().deadlineIn(settings.commitIntervalMs());
                     membership.commit();
                 }
             });
             trouble = null;
         } catch (ApiException e) {
             // After a long wait the records get their turn.
-            nextAttempt = WaitDeadline.in(silence.hasPassed() ? RESPONSE_MS / 2 : BACKOFF_MS);
+            nextAttempt = client.clock().deadlineIn(silence.hasPassed() ? RESPONSE_MS / 2 : BACKOFF_MS);
             survive(e);
         }
     }
@@ -135,7 +135,7 @@ public final class GroupMember implements RecordSource {
      */
     @Override
     public void close() {
-        client.giveUpWhen(WaitDeadline.in(2L * FAREWELL_MS)::hasPassed);
+        client.giveUpWhen(client.clock().deadlineIn(2L * FAREWELL_MS)::hasPassed);
         try {
             commitAtLast();
         } finally {

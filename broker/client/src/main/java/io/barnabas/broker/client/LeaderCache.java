@@ -29,7 +29,7 @@ final class LeaderCache {
     private boolean watchesAll;
     private boolean creates;
     private InFlightRequest<MetadataResponse> lookUp;
-    private WaitDeadline expiry = WaitDeadline.in(MAX_AGE_MS);
+    private WaitDeadline expiry;
     private WaitDeadline pause = WaitDeadline.now();
     private long pauseMs;
     private boolean isStale;
@@ -40,6 +40,7 @@ final class LeaderCache {
     LeaderCache(Client client, Topics topics) {
         this.client = client;
         this.topics = topics;
+        expiry = client.clock().deadlineIn(MAX_AGE_MS);
     }
 
     void watch(String topic) {
@@ -108,7 +109,7 @@ final class LeaderCache {
         if (lookUp == null && pause.hasPassed() && (isStale || expiry.hasPassed())) {
             // The pauses grow as long as each look-up is followed by new doubts.
             pauseMs = BACKOFF.after(isStale ? pauseMs : 0);
-            pause = WaitDeadline.in(pauseMs);
+            pause = client.clock().deadlineIn(pauseMs);
             isStale = false;
             var request = Client.metadataRequest(watchesAll ? null : List.copyOf(watched), creates);
             lookUp = client.nodes().anyAtOnce().send(request, Math.min(RESPONSE_MS, client.responseMs()));
@@ -134,7 +135,7 @@ final class LeaderCache {
         learn(response);
         failures = 0;
         outage = null;
-        expiry = WaitDeadline.in(MAX_AGE_MS);
+        expiry = client.clock().deadlineIn(MAX_AGE_MS);
         updates++;
     }
 

@@ -104,12 +104,12 @@ final class NodeConnections {
             tried.add(any);
             untried.remove(any.address());
         }
-        var headStart = WaitDeadline.in(HEAD_START_MS);
+        var headStart = network.clock().deadlineIn(HEAD_START_MS);
         while (tried.stream().noneMatch(Connection::isReady)) {
             var pending = tried.stream().filter(Connection::isOpen).findFirst();
             if (!untried.isEmpty() && (pending.isEmpty() || headStart.hasPassed())) {
                 tried.add(network.open(untried.remove()));
-                headStart = WaitDeadline.in(HEAD_START_MS);
+                headStart = network.clock().deadlineIn(HEAD_START_MS);
             } else if (pending.isEmpty() || !waiting.test(pending.get())) {
                 tried.forEach(Connection::giveUp);
                 tried.forEach(Connection::throwRefusal);

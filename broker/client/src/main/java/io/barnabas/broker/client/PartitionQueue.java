@@ -18,6 +18,7 @@ import io.barnabas.protocol.record.RecordBatchBuilder;
 final class PartitionQueue {
     private static final int STANDSTILL_MS = 1_000;
 
+    private final ClientClock clock;
     private final int partition;
     private final WriterSettings settings;
     private final Deque<PendingRecord> waiting = new ArrayDeque<>();
@@ -30,14 +31,16 @@ final class PartitionQueue {
     private boolean isInDoubt;
     private boolean isUnderWay;
     private WaitDeadline pause = WaitDeadline.now();
-    private WaitDeadline standstill = WaitDeadline.in(STANDSTILL_MS);
+    private WaitDeadline standstill;
     private String lastError;
     private int sequence;
     private int epochsUsed;
 
-    PartitionQueue(int partition, WriterSettings settings) {
+    PartitionQueue(ClientClock clock, int partition, WriterSettings settings) {
+        this.clock = clock;
         this.partition = partition;
         this.settings = settings;
+        standstill = clock.deadlineIn(STANDSTILL_MS);
         maxBatchBytes = Math.min(settings.sizes().batchBytes(), settings.sizes().requestBytes());
     }
 
@@ -116,7 +119,7 @@ final class PartitionQueue {
         sequence = RecordBatch.sequenceAfter(sequence, batched.size());
         isInDoubt = false;
         lastError = null;
-        standstill = WaitDeadline.in(STANDSTILL_MS);
+        standstill = clock.deadlineIn(STANDSTILL_MS);
         return dissolve();
     }
 
@@ -130,7 +133,7 @@ final class PartitionQueue {
         isUnderWay = false;
         isInDoubt |= mayBeWritten;
         lastError = error;
-        pause = WaitDeadline.in(settings.retries().backoffMs());
+        pause = clock.deadlineIn(settings.retries().backoffMs());
         failures += counts ? 1 : 0;
         return failures <= settings.retries().count();
     }
@@ -149,7 +152,7 @@ final class PartitionQueue {
     void renumber(String error) {
         isInDoubt = true;
         lastError = error;
-        pause = WaitDeadline.in(settings.retries().backoffMs());
+        pause = clock.deadlineIn(settings.retries().backoffMs());
         putBack(dissolve());
     }
 

@@ -59,12 +59,12 @@ public final class PartitionReader implements RecordSource {
 
     /** Adds a partition, or moves to another offset. */
     public void seek(TopicPartition partition, long offset) {
-        put(ReadPosition.atOffset(partition, offset));
+        put(ReadPosition.atOffset(client.clock(), partition, offset));
     }
 
     /** Adds a partition, or moves to a time as for {@link Topics#offsets}; to the end if all records are older. */
     public void seekToTime(TopicPartition partition, long time) {
-        put(ReadPosition.atTime(partition, time));
+        put(ReadPosition.atTime(client.clock(), partition, time));
     }
 
     /** Moves to where the settings want a partition without a valid offset to go on. */
@@ -111,7 +111,7 @@ public final class PartitionReader implements RecordSource {
 
     @Override
     public void poll(int maxWaitMs, Sink sink) {
-        var end = WaitDeadline.in(maxWaitMs);
+        var end = client.clock().deadlineIn(maxWaitMs);
         int updates = leaders.updates();
         leaders.advance();
         boolean wasAnswered = collect(sink);

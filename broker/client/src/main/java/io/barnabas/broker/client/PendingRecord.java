@@ -19,8 +19,8 @@ record PendingRecord(
     /** About what the objects of a record take on the heap. */
     private static final int OBJECT_BYTES = 160;
 
-    PendingRecord expiringIn(long ms) {
-        return new PendingRecord(number, timestamp, key, value, headers, WaitDeadline.in(ms));
+    PendingRecord expiringAt(WaitDeadline deadline) {
+        return new PendingRecord(number, timestamp, key, value, headers, deadline);
     }
 
     /** The record takes no more than this in an uncompressed batch. */

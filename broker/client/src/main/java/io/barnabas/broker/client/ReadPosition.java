@@ -16,28 +16,31 @@ final class ReadPosition {
     private static final long UNKNOWN = -1;
     private static final int BACKOFF_MS = 100;
 
+    private final ClientClock clock;
     private final TopicPartition partition;
     private final long time;
     private long offset;
     private Uuid topicId = Uuid.ZERO;
     private int leaderEpoch = RecordBatch.NO_LEADER_EPOCH;
-    private long answerNanos = System.nanoTime();
+    private long answerNanos;
     private WaitDeadline pause = WaitDeadline.now();
     private boolean isUnderWay;
 
-    private ReadPosition(TopicPartition partition, long offset, long time) {
+    private ReadPosition(ClientClock clock, TopicPartition partition, long offset, long time) {
+        this.clock = clock;
         this.partition = partition;
         this.offset = offset;
         this.time = time;
+        answerNanos = clock.nanoTime();
     }
 
-    static ReadPosition atOffset(TopicPartition partition, long offset) {
-        return new ReadPosition(partition, offset, Topics.LATEST);
+    static ReadPosition atOffset(ClientClock clock, TopicPartition partition, long offset) {
+        return new ReadPosition(clock, partition, offset, Topics.LATEST);
     }
 
     /** A position whose offset the leader must look up first. */
-    static ReadPosition atTime(TopicPartition partition, long time) {
-        return new ReadPosition(partition, UNKNOWN, time);
+    static ReadPosition atTime(ClientClock clock, TopicPartition partition, long time) {
+        return new ReadPosition(clock, partition, UNKNOWN, time);
     }
 
     TopicPartition partition() {
@@ -79,7 +82,7 @@ final class ReadPosition {
 
     void answered() {
         isUnderWay = false;
-        answerNanos = System.nanoTime();
+        answerNanos = clock.nanoTime();
     }
 
     /** Ends the request for this position if the leader has not answered for it, and returns whether that is so. */
@@ -87,14 +90,14 @@ final class ReadPosition {
         boolean wasUnderWay = isUnderWay;
         if (wasUnderWay) {
             isUnderWay = false;
-            pause = WaitDeadline.in(BACKOFF_MS);
+            pause = clock.deadlineIn(BACKOFF_MS);
         }
         return wasUnderWay;
     }
 
     /** How long ago a leader last answered. */
     long silenceMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - answerNanos);
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - answerNanos);
     }
 
     void found(long foundOffset) {

@@ -1,7 +1,7 @@
 package io.barnabas.broker.client;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
 
 /** Chooses the partition of each record. Where the choice is free, it passes over partitions without a leader. */
 public final class RecordPartitioner {
@@ -33,7 +33,7 @@ public final class RecordPartitioner {
         return new RecordPartitioner(partition, false, 0);
     }
 
-    int choose(ByteBuffer key, long sizeBytes, TopicLayout layout) {
+    int choose(ByteBuffer key, long sizeBytes, TopicLayout layout, Random random) {
         if (fixed != FREE) {
             return fixed;
         }
@@ -41,16 +41,16 @@ public final class RecordPartitioner {
             return KeyHash.partition(key, layout.partitions());
         }
         if (leftBytes <= 0 || layout.leader(current) == TopicLayout.NO_LEADER) {
-            current = next(layout);
+            current = next(layout, random);
             leftBytes = runBytes;
         }
         leftBytes -= sizeBytes;
         return current;
     }
 
-    private int next(TopicLayout layout) {
+    private int next(TopicLayout layout, Random random) {
         int count = layout.partitions();
-        int first = current == FREE ? ThreadLocalRandom.current().nextInt(count) : current + 1;
+        int first = current == FREE ? random.nextInt(count) : current + 1;
         for (int step = 0; step < count; step++) {
             if (layout.leader((first + step) % count) != TopicLayout.NO_LEADER) {
                 return (first + step) % count;

@@ -136,7 +136,7 @@ final class RetryPolicy {
      * throws if a quota would hold the connection up for too long.
      */
     Predicate<Connection> waiting(ClientNetwork network) {
-        var quiet = WaitDeadline.in(limits.responseMs() / QUIET_PART);
+        var quiet = clock.deadlineIn(limits.responseMs() / QUIET_PART);
         return connection -> {
             if (isOver()) {
                 return false;

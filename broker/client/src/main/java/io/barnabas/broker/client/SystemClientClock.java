@@ -31,6 +31,16 @@ public final class SystemClientClock implements ClientClock {
     }
 
     @Override
+    public long wallClockMs() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
     public void pause(long ms) {
         long end = nowMs() + ms;
         for (long left = ms; left > 0 && !isInterrupted(); left = end - nowMs()) {

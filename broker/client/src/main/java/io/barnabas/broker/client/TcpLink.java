@@ -25,6 +25,7 @@ final class TcpLink implements TransportLayer {
     private static final int PIECE_BYTES = 256 << 10;
 
     private final Selector selector;
+    private final ClientClock clock;
     private final Queue<InetAddress> untried;
     private final int port;
     private final int connectMs;
@@ -33,8 +34,9 @@ final class TcpLink implements TransportLayer {
     private IOException firstFailure;
 
     /** @param connectMs how long to wait at each address */
-    TcpLink(Selector selector, List<InetAddress> candidates, int port, int connectMs) {
+    TcpLink(Selector selector, ClientClock clock, List<InetAddress> candidates, int port, int connectMs) {
         this.selector = selector;
+        this.clock = clock;
         this.port = port;
         this.connectMs = connectMs;
         untried = new ArrayDeque<>(candidates);
@@ -68,7 +70,7 @@ final class TcpLink implements TransportLayer {
     }
 
     private void begin(InetAddress address) throws IOException {
-        attempt = WaitDeadline.in(connectMs);
+        attempt = clock.deadlineIn(connectMs);
         channel = SocketChannel.open();
         channel.configureBlocking(false);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);

@@ -17,7 +17,7 @@ final class TlsLink implements TransportLayer {
     /** So many records fit into each buffer, so that large messages need few system calls. */
     private static final int RECORDS = 4;
 
-    private final TcpLink link;
+    private final TransportLayer link;
     private final SSLEngine engine;
     // Each buffer has its content between position and limit.
     private final ByteBuffer received;
@@ -30,7 +30,7 @@ final class TlsLink implements TransportLayer {
     /** Why no more bytes will come. The ones before that may contain an alert, which says more. */
     private IOException end;
 
-    private TlsLink(TcpLink link, SSLEngine engine) {
+    private TlsLink(TransportLayer link, SSLEngine engine) {
         this.link = link;
         this.engine = engine;
         int bytes = RECORDS * engine.getSession().getPacketBufferSize();
@@ -39,7 +39,7 @@ final class TlsLink implements TransportLayer {
         encrypted = ByteBuffer.allocate(bytes).flip();
     }
 
-    static TransportLayer over(TcpLink link, HostPort address, ClientSecurity security) {
+    static TransportLayer over(TransportLayer link, HostPort address, ClientSecurity security) {
         return new TlsLink(link, security.newEngine(address.host(), address.port()));
     }
 

@@ -82,14 +82,18 @@ public final class TopicWriter {
      * @param value null for a tombstone
      */
     public void add(long number, ByteBuffer key, ByteBuffer value, List<Header> headers) {
-        var record = new PendingRecord(number, System.currentTimeMillis(), key, value, headers, WaitDeadline.never());
+        var record = new PendingRecord(number, client.clock().wallClockMs(), key, value, headers, WaitDeadline.never());
         try {
-            var blocking = WaitDeadline.in(settings.retries().blockMs());
+            var blocking = client.clock().deadlineIn(settings.retries().blockMs());
             var layout = awaitTopic(blocking);
             checkSize(record);
-            int partition = settings.partitioner().choose(key, record.sizeBytes(), layout);
+            int partition = settings.partitioner()
+                    .choose(key, record.sizeBytes(), layout, client.platform().random());
             awaitRoom(record, blocking);
-            enqueue(record.expiringIn(settings.retries().deliveryMs()), partition);
+            enqueue(
+                    record.expiringAt(
+                            client.clock().deadlineIn(settings.retries().deliveryMs())),
+                    partition);
         } catch (Refusal e) {
             lost++;
             losses.lost(List.of(number), e);
@@ -154,7 +158,7 @@ public final class TopicWriter {
     }
 
     private void enqueue(PendingRecord record, int partition) {
-        var queue = queues.computeIfAbsent(partition, index -> new PartitionQueue(index, settings));
+        var queue = queues.computeIfAbsent(partition, index -> new PartitionQueue(client.clock(), index, settings));
         queue.add(record);
         bufferedBytes += record.heapBytes();
         bytesSinceWork += record.sizeBytes();

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** The stream of bytes to a node, with or without TLS. No method waits. */
-interface TransportLayer extends AutoCloseable {
+public interface TransportLayer extends AutoCloseable {
     /** Goes on connecting, and returns whether that is done. */
     boolean connect() throws IOException;
 

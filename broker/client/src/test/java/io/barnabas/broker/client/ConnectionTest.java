@@ -47,7 +47,8 @@ class ConnectionTest {
         var all = List.of(InetAddress.getByName("127.0.0.2"), second);
         try (var server = new ServerSocket(0, 1, second);
                 var selector = Selector.open();
-                var link = new TcpLink(selector, all, server.getLocalPort(), 5_000)) {
+                var link =
+                        new TcpLink(selector, new SystemClientClock(() -> false), all, server.getLocalPort(), 5_000)) {
             while (!link.connect()) {
                 selector.select(ClientNetwork.TICK_MS);
             }
@@ -99,7 +100,7 @@ class ConnectionTest {
                         ? frame(request.correlationId(), versions(), 3)
                         : frame(request.correlationId(), new DeleteGroupsResponse().throttleTimeMs(200), 0),
                 client -> {
-                    var earliest = WaitDeadline.in(200);
+                    var earliest = new SystemClientClock(() -> false).deadlineIn(200);
                     client.ask(1, new DeleteGroupsRequest());
                     client.ask(1, new DeleteGroupsRequest());
                     assertTrue(earliest.hasPassed());

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
-import io.barnabas.broker.client.WaitDeadline;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.controlplane.quorum.InitialUsers;
@@ -93,7 +93,7 @@ class SecuredClusterIT {
                 var controller = CapturedLog.of(Controller.class.getName());
                 var refusals = CapturedLog.of(PeerRefusalLog.class.getName())) {
             long epoch = admin.describeMetadataQuorum().quorumInfo().get().leaderEpoch();
-            var twoSessions = WaitDeadline.in(2 * SESSION_MS);
+            var twoSessions = new SystemClientClock(() -> false).deadlineIn(2 * SESSION_MS);
             while (!twoSessions.hasPassed()) {
                 load.awaitProgress();
             }

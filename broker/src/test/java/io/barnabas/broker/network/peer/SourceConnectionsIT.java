@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.WaitDeadline;
+import io.barnabas.broker.client.SystemClientClock;
 import io.barnabas.broker.client.security.JaasLookup;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.IoThreads;
@@ -174,7 +174,7 @@ class SourceConnectionsIT {
         Files.delete(file);
         for (int session = 0; session < 2; session++) {
             // A request near the end of a session could arrive after it, and the source would close the connection.
-            Wait.until(WaitDeadline.in(SESSION_MS)::hasPassed);
+            Wait.until(new SystemClientClock(() -> false).deadlineIn(SESSION_MS)::hasPassed);
             ask(BOOTSTRAP);
         }
     }
@@ -186,7 +186,7 @@ class SourceConnectionsIT {
         connect("SASL_PLAINTEXT");
         double before = reauthentications();
         ask(BOOTSTRAP);
-        Wait.until(WaitDeadline.in(SESSION_MS * 4 / 5)::hasPassed);
+        Wait.until(new SystemClientClock(() -> false).deadlineIn(SESSION_MS * 4 / 5)::hasPassed);
         ask(BOOTSTRAP);
         assertTrue(reauthentications() > before);
     }

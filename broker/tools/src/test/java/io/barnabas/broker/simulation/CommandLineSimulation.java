@@ -1,11 +1,14 @@
 package io.barnabas.broker.simulation;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 import io.barnabas.broker.tool.cluster.ClusterTool;
 import io.barnabas.broker.tool.command.Commands;
@@ -13,17 +16,22 @@ import io.barnabas.broker.tool.launch.LauncherInvocation;
 import io.barnabas.broker.tool.script.Scripts;
 import io.barnabas.broker.tool.terminal.Streams;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.FetchRequest;
+import io.barnabas.protocol.message.ProduceRequest;
+import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs command lines of each family against three simulated nodes, one of which is killed on the way. */
 class CommandLineSimulation {
     private static final String SERVERS = "--bootstrap-server broker1:9092,broker2:9092,broker3:9092";
+    private static final String RECORD = "order-";
 
     @TempDir
     Path folder;
@@ -68,21 +76,105 @@ class CommandLineSimulation {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void recordsPassKilledLeadersAndTheSameSeedGivesTheSameRun(long seed) throws Exception {
+        assertEquals(runRecords(seed), runRecords(seed));
+    }
+
+    private long runRecords(long seed) throws Exception {
+        var events = new EventQueue(seed);
+        try (var failures = new UnexpectedFailures(true)) {
+            time = new SimulatedTime(events, failures);
+            site = new Site(time, "cluster", 3, false);
+            site.awaitRest();
+            assertPrints("topic create orders --partitions 3", "with 3 partitions");
+            var all = IntStream.range(100, 200)
+                    .mapToObj(number -> RECORD + number)
+                    .toList();
+            withKilledLeader("produce orders", all.subList(0, 50));
+            withKilledLeader("kafka-console-producer --topic orders --batch-size 300", all.subList(50, 100));
+            String script =
+                    "kafka-console-consumer --topic orders --from-beginning --timeout-ms 20000 --max-messages 100";
+            for (String line : List.of(
+                    "consume orders --from 1h", "consume orders --group shop", script, script + " --group classic")) {
+                assertEquals(
+                        all, withKilledLeader(line, List.of()).stream().sorted().toList(), line);
+            }
+            for (var partition : site.places("orders")) {
+                var read = execute("consume orders --partition " + partition.partition())
+                        .records();
+                assertEquals(read.stream().sorted().toList(), read);
+            }
+            for (String group : List.of("shop", "classic")) {
+                assertEquals(
+                        List.of(), execute("consume orders --group " + group).records(), group);
+            }
+            return events.fingerprint();
+        }
+    }
+
+    /** Kills the leader that gets the first Produce or Fetch request, and returns the records that were printed. */
+    private List<String> withKilledLeader(String line, List<String> input) throws Exception {
+        site.awaitRest();
+        var killed = new ArrayList<SimulatedNode>();
+        var process = new CommandProcess(time, time.events()::log);
+        process.plan(
+                request -> {
+                    firstPartition(request)
+                            .ifPresent(index -> killed.add(site.cluster
+                                    .machine(site.partition(new TopicPartition("orders", index))
+                                            .leader())
+                                    .node()));
+                    return !killed.isEmpty();
+                },
+                unused -> {
+                    // A leader may die with a batch that it has replicated and not acknowledged.
+                    long delayNs = input.isEmpty() ? 0 : time.events().between(0, 2_000_000);
+                    time.events()
+                            .afterNs(
+                                    delayNs,
+                                    () -> site.crash(killed.get(0).process().nodeId(), Crash.KILL));
+                });
+        var records = execute(line, String.join("\n", input), process).records();
+        assertFalse(killed.get(0).isServing(), () -> "The leader outlived " + line);
+        return records;
+    }
+
+    private static OptionalInt firstPartition(ApiMessage request) {
+        if (request instanceof ProduceRequest produce) {
+            return OptionalInt.of(
+                    produce.topicData().get(0).partitionData().get(0).index());
+        }
+        return request instanceof FetchRequest fetch
+                ? OptionalInt.of(fetch.topics().get(0).partitions().get(0).partition())
+                : OptionalInt.empty();
+    }
+
     private void assertPrints(String line, String expected) throws Exception {
         var result = execute(line);
         assertEquals(0, result.code(), () -> line + ": " + result.text());
         assertTrue(result.text().contains(expected), () -> line + ": " + result.text());
     }
 
-    private record PrintedResult(int code, String text) {}
+    private record PrintedResult(int code, String text) {
+        List<String> records() {
+            assertEquals(0, code, text);
+            return text.lines().filter(line -> line.startsWith(RECORD)).toList();
+        }
+    }
 
     private PrintedResult execute(String line) throws Exception {
+        return execute(line, "", new CommandProcess(time, time.events()::log));
+    }
+
+    private PrintedResult execute(String line, String input, CommandProcess process) throws Exception {
         var words = List.of((line + " " + SERVERS).split(" ", -1));
         var rest = words.subList(1, words.size());
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, UTF_8);
-        var streams = new Streams(InputStream.nullInputStream(), out, out, false);
-        var platform = new SimulatedPlatform(time, new CommandProcess(time, out::println), site);
+        var streams = new Streams(new ByteArrayInputStream(input.getBytes(UTF_8)), out, out, false);
+        var platform = new SimulatedPlatform(time, process, site);
         int code;
         if (words.get(0).equals("cluster")) {
             code = ClusterTool.run(rest, new LauncherInvocation(folder, folder, Map.of(), out, out, false), platform);

@@ -1,17 +1,16 @@
 package io.barnabas.broker.simulation;
 
-import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ClientPlatform;
-import io.barnabas.broker.client.HostPort;
-import io.barnabas.broker.client.InMemoryChannel;
-import io.barnabas.broker.client.security.ClientSecurity;
-import io.barnabas.protocol.wire.ApiMessage;
+import io.barnabas.broker.client.LinkSelector;
 
 /** Lets a whole command line run against a simulated cluster, on the thread and in the time of the simulation. */
 final class SimulatedPlatform extends ClientPlatform {
@@ -25,22 +24,30 @@ final class SimulatedPlatform extends ClientPlatform {
         this.site = site;
     }
 
-    /** A client with one address talks to that node, as the questions of {@code cluster status} need. */
     @Override
-    public Client connect(List<HostPort> bootstrap, String clientId, Client.Limits limits, ClientSecurity security) {
-        var cluster = new SimulatedClusterChannel(time, process, () -> site);
-        InMemoryChannel throughOneNode = new InMemoryChannel() {
-            @Override
-            public int anyNode() {
-                return Integer.parseInt(bootstrap.get(0).host().replace("broker", ""));
-            }
+    protected LinkSelector links(ClientClock clock) {
+        return new SimulatedLinks(time, process, site.cluster);
+    }
 
-            @Override
-            public ApiMessage answer(int nodeId, ApiMessage request) {
-                return cluster.answer(nodeId, request);
-            }
-        };
-        return new Client(bootstrap.size() == 1 ? throughOneNode : cluster, process, limits);
+    @Override
+    protected Random random() {
+        return time.events().random();
+    }
+
+    @Override
+    protected UUID uniqueId() {
+        return new UUID(random().nextLong(), random().nextLong());
+    }
+
+    /** Simulated time stands still until the other thread has delivered, so its speed cannot change a run. */
+    @Override
+    public <T> T receive(BlockingQueue<T> queue, int maxWaitMs) throws InterruptedException {
+        return queue.take();
+    }
+
+    @Override
+    protected ClientClock clock(BooleanSupplier interrupted, IntConsumer idle) {
+        return process;
     }
 
     @Override

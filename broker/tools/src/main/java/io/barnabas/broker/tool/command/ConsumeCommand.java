@@ -98,7 +98,7 @@ final class ConsumeCommand {
         var settings = GroupMemberSettings.of(call.value(GROUP).orElseThrow());
         try (var member =
                 new GroupMember(call.client(), call.topics(), reader, Subscription.of(call.words()), settings)) {
-            var patience = WaitDeadline.in(call.client().retryMs());
+            var patience = call.client().clock().deadlineIn(call.client().retryMs());
             call.client().giveUpWhen(interruption::requested);
             while (!member.hasBegun() && !interruption.requested() && printer.wantsMore()) {
                 member.poll(WAIT_MS, printer);
@@ -139,7 +139,7 @@ final class ConsumeCommand {
             } catch (ApiException e) {
                 // The partitions count as silent if this goes on.
             }
-            nextSearch = WaitDeadline.in(WAIT_MS);
+            nextSearch = call.client().clock().deadlineIn(WAIT_MS);
         }
         unread.removeIf(partition -> ends.containsKey(partition) && reader.hasReached(partition, ends.get(partition)));
         if (!unread.isEmpty()
@@ -171,7 +171,7 @@ final class ConsumeCommand {
         if (Position.isOffset(from)) {
             partitions.forEach(partition -> reader.seek(partition, Position.offset(from)));
         } else {
-            long time = Position.time(from);
+            long time = Position.time(from, call.client().clock());
             partitions.forEach(partition -> reader.seekToTime(partition, time));
         }
     }

@@ -121,7 +121,9 @@ final class GroupCommands {
                 to,
                 call.topics().offsets(partitions, Topics.LATEST),
                 call.streams().err()::println);
-        var offsets = Position.isOffset(to) ? reset.toOffset(Position.offset(to)) : reset.toTime(Position.time(to));
+        var offsets = Position.isOffset(to)
+                ? reset.toOffset(Position.offset(to))
+                : reset.toTime(Position.time(to, call.client().clock()));
         Map<TopicPartition, Long> before;
         try {
             before = move(call, call.words().get(0), offsets);

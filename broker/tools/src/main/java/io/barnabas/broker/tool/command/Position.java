@@ -1,10 +1,12 @@
 package io.barnabas.broker.tool.command;
 
 import java.time.Clock;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.OffsetReset;
 import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.tool.terminal.TimeParser;
@@ -33,11 +35,13 @@ final class Position {
      *
      * @throws IllegalArgumentException with a sentence if the text is something else
      */
-    static long time(String text) {
+    static long time(String text, ClientClock clock) {
         return switch (text.strip()) {
             case "beginning", "earliest" -> Topics.EARLIEST;
             case "end", "latest" -> Topics.LATEST;
-            default -> new TimeParser(Clock.system(ZoneId.systemDefault())).parse(text);
+            default ->
+                new TimeParser(Clock.fixed(Instant.ofEpochMilli(clock.wallClockMs()), ZoneId.systemDefault()))
+                        .parse(text);
         };
     }
 

@@ -90,7 +90,7 @@ final class ProduceCommand {
             if (!fromFile && System.console() != null) {
                 call.streams().err().println("Each line becomes a record. Ctrl-D ends the input.");
             }
-            var lines = new RecordLines(Utf8Input.of(in), format);
+            var lines = new RecordLines(Utf8Input.of(in), format, call.platform());
             lines.skipByteOrderMark();
             new ProduceCommand(call).copy(lines, settings);
         }

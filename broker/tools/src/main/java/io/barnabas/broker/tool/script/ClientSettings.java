@@ -9,7 +9,6 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.text.Spelling;
@@ -111,26 +110,28 @@ final class ClientSettings {
      *
      * @param clientId used if the settings have none
      */
-    Client adminClient(ScriptCall call, ClientPlatform platform, List<HostPort> bootstrap, String clientId) {
+    Client adminClient(ScriptCall call, List<HostPort> bootstrap, String clientId) {
         int requestMs = count("request.timeout.ms", Client.REQUEST_TIMEOUT_MS);
         int limitMs = count("default.api.timeout.ms", Math.max(API_TIMEOUT_MS, requestMs));
         int responseMs = has("request.timeout.ms") ? requestMs : limitMs;
-        return platform.connect(
-                bootstrap,
-                get("client.id").orElse(clientId),
-                new Client.Limits(limitMs, limitMs, responseMs, limitMs),
-                security(call));
+        return call.platform()
+                .connect(
+                        bootstrap,
+                        get("client.id").orElse(clientId),
+                        new Client.Limits(limitMs, limitMs, responseMs, limitMs),
+                        security(call));
     }
 
     /** Creates the client of a console script, whose writer or reader has time limits of its own. */
     Client consoleClient(ScriptCall call, String clientId, int responseMs) {
         call.require("bootstrap-server");
         try {
-            var client = new Client(
-                    Addresses.parse(call.value("bootstrap-server").orElseThrow(), 0),
-                    get("client.id").orElse(clientId),
-                    Client.Limits.within(responseMs),
-                    security(call));
+            var client = call.platform()
+                    .connect(
+                            Addresses.parse(call.value("bootstrap-server").orElseThrow(), 0),
+                            get("client.id").orElse(clientId),
+                            Client.Limits.within(responseMs),
+                            security(call));
             client.onLongWait(call.streams().err()::println);
             return client;
         } catch (IllegalArgumentException e) {

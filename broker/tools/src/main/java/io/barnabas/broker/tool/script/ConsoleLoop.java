@@ -57,8 +57,9 @@ final class ConsoleLoop {
     }
 
     void read(RecordSource source, Interruption interruption) {
-        timeout = WaitDeadline.in(timeoutMs);
-        joining = WaitDeadline.in(JOIN_MS);
+        var clock = call.platform().clock(interruption::requested);
+        timeout = clock.deadlineIn(timeoutMs);
+        joining = clock.deadlineIn(JOIN_MS);
         while (count < max && !hasFailed && !isOver(source, interruption)) {
             long before = count;
             boolean hadBegun = source.hasBegun();
@@ -68,7 +69,7 @@ final class ConsoleLoop {
                 return;
             }
             if (count > before || source.hasBegun() != hadBegun) {
-                timeout = WaitDeadline.in(timeoutMs);
+                timeout = clock.deadlineIn(timeoutMs);
             }
         }
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.client.ClassicAssignor;
+import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.GroupMemberSettings;
 import io.barnabas.broker.client.GroupMemberSettings.Protocol;
 import io.barnabas.broker.client.ReaderSettings;
@@ -18,17 +19,17 @@ final class ConsumerSettings {
 
     private ConsumerSettings() {}
 
-    static ReaderSettings reader(ClientSettings settings) {
+    static ReaderSettings reader(ClientSettings settings, ClientClock clock) {
         var usual = ReaderSettings.of(settings.get("isolation.level").orElse("").equals("read_committed"));
         return new ReaderSettings(
                 usual.committed(),
-                reset(settings.get("auto.offset.reset").orElse("latest")),
+                reset(settings.get("auto.offset.reset").orElse("latest"), clock),
                 settings.flag("check.crcs", true),
                 Math.min(ReaderSettings.MAX_BYTES, settings.count("fetch.max.bytes", usual.maxBytes())),
                 settings.count("max.partition.fetch.bytes", usual.maxPartitionBytes()));
     }
 
-    private static LongSupplier reset(String strategy) {
+    private static LongSupplier reset(String strategy, ClientClock clock) {
         return switch (strategy) {
             case "earliest" -> () -> Topics.EARLIEST;
             case "latest" -> () -> Topics.LATEST;
@@ -36,7 +37,7 @@ final class ConsumerSettings {
             default -> {
                 long ageMs = Duration.parse(strategy.substring(ClientKeys.BY_DURATION.length()))
                         .toMillis();
-                yield () -> Math.max(0, System.currentTimeMillis() - ageMs);
+                yield () -> Math.max(0, clock.wallClockMs() - ageMs);
             }
         };
     }

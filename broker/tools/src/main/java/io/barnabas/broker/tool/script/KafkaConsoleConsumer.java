@@ -104,7 +104,7 @@ final class KafkaConsoleConsumer implements Script {
         try (var interruption = new Interruption();
                 var client = settings.consoleClient(call, "console-consumer", responseMs)) {
             var topics = new Topics(client);
-            var reader = new PartitionReader(client, topics, ConsumerSettings.reader(settings));
+            var reader = new PartitionReader(client, topics, ConsumerSettings.reader(settings, client.clock()));
             if (settings.flag("allow.auto.create.topics", true)) {
                 reader.allowCreation();
             }

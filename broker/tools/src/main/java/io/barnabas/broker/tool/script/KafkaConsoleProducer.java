@@ -99,7 +99,7 @@ final class KafkaConsoleProducer implements Script {
                         err.println("ERROR " + LineFeed.describeLoss(numbers, cause));
                         call.explain(cause.error());
                     });
-            return copy(new RecordLines(call.streams().in(), format(reading)), writer, call);
+            return copy(new RecordLines(call.streams().in(), format(reading), call.platform()), writer, call);
         } catch (IllegalArgumentException e) {
             err.println(e.getMessage());
             return 1;

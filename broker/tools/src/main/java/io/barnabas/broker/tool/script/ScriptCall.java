@@ -60,6 +60,10 @@ final class ScriptCall implements AutoCloseable {
         this.platform = platform;
     }
 
+    ClientPlatform platform() {
+        return platform;
+    }
+
     /** Declares the options for the connection to the cluster. */
     static void declareServer(OptionParser parser) {
         parser.accepts(SERVER, "the brokers to connect to").withRequiredArg().describedAs("HOST:PORT,...");
@@ -179,7 +183,7 @@ final class ScriptCall implements AutoCloseable {
     /** Like Kafka's programs, waits for a broker that is still starting. */
     Client connect(ClientSettings settings) {
         if (client == null) {
-            client = settings.adminClient(this, platform, addresses(), script);
+            client = settings.adminClient(this, addresses(), script);
             client.onLongWait(streams.err()::println);
             if (hasControllers()) {
                 client.useControllers();

@@ -8,7 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
+
+import io.barnabas.broker.client.ClientPlatform;
 
 /**
  * Cuts a stream into lines that end with LF, CR or CRLF, and keeps their bytes as they are. A thread of its own reads
@@ -21,6 +22,7 @@ final class LineInput implements AutoCloseable {
     private static final byte[] END = {};
 
     private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(CHUNKS_AHEAD);
+    private final ClientPlatform platform;
     private final Thread reader;
     private final List<byte[]> pieces = new ArrayList<>();
     private volatile Throwable failure;
@@ -31,7 +33,8 @@ final class LineInput implements AutoCloseable {
     private boolean hasEnded;
     private byte[] line;
 
-    LineInput(InputStream in) {
+    LineInput(InputStream in, ClientPlatform platform) {
+        this.platform = platform;
         reader = new Thread(() -> read(in), "input");
         reader.setDaemon(true);
         reader.start();
@@ -75,7 +78,7 @@ final class LineInput implements AutoCloseable {
     private boolean takeChunk(int maxWaitMs) throws IOException {
         byte[] next;
         try {
-            next = chunks.poll(maxWaitMs, TimeUnit.MILLISECONDS);
+            next = platform.receive(chunks, maxWaitMs);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("The program was interrupted.");

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.client.ClientPlatform;
 import io.barnabas.protocol.record.Header;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -54,7 +55,7 @@ public final class RecordLines implements AutoCloseable {
     private boolean skipsByteOrderMark;
     private long number;
 
-    public RecordLines(InputStream in, Format format) {
+    public RecordLines(InputStream in, Format format, ClientPlatform platform) {
         keySeparator = bytes(format.keySeparator());
         headersDelimiter = bytes(format.headersDelimiter());
         // ISO 8859-1 has a character for each byte, so every byte stays as it is.
@@ -62,7 +63,7 @@ public final class RecordLines implements AutoCloseable {
         headerKeySeparator = bytes(format.headerKeySeparator());
         nullMarker = bytes(format.nullMarker());
         lenient = format.lenient();
-        input = new LineInput(in);
+        input = new LineInput(in, platform);
     }
 
     private static byte[] bytes(String text) {
