@@ -1,0 +1,110 @@
+package io.barnabas.harness.migration;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Checks the promises of a migration, from what ordinary clients and the operator see. This module cannot use the
+ * product's code. A broken promise is an AssertionError, unless a command has named it and the operator has accepted it.
+ */
+public final class MigrationPromises {
+    private static final int MOST_SHOWN = 10;
+
+    private final WrittenRecords written = new WrittenRecords();
+    private final Map<ObservedGroup, ProcessedRecords> groups = new LinkedHashMap<>();
+    private final AcceptedRisks accepted = new AcceptedRisks();
+    private final LateActivity late = new LateActivity();
+
+    public synchronized void sending(ObservedRecord record) {
+        written.sending(record);
+        late.sending(record);
+    }
+
+    /** For a record of a transaction, this is the acknowledgement of the commit. */
+    public synchronized void acknowledged(ClusterRole cluster, ObservedRecord record) {
+        written.acknowledged(cluster, record);
+        if (cluster == ClusterRole.SOURCE) {
+            late.acknowledged(record);
+        }
+    }
+
+    public synchronized void aborted(ObservedRecord record) {
+        written.aborted(record);
+    }
+
+    public synchronized void expect(ObservedGroup group) {
+        groups.computeIfAbsent(group, ProcessedRecords::new);
+    }
+
+    public synchronized void processed(ClusterRole cluster, ObservedGroup group, ObservedRecord record) {
+        groups.get(group).processed(cluster, record);
+        late.processed(group, record);
+    }
+
+    /** The cluster has acknowledged that the group is done with a record. */
+    public synchronized void committed(ClusterRole cluster, ObservedGroup group, ObservedRecord record) {
+        groups.get(group).committed(record);
+        if (cluster == ClusterRole.SOURCE) {
+            late.committed(group, record);
+        }
+    }
+
+    /** Runs a command line, such as {@code mirror status}, while applications go on, and checks its exit code. */
+    public CommandAnswer run(String line, Function<String, CommandAnswer> shell) {
+        List<BrokenPromise> toReport;
+        synchronized (this) {
+            toReport = late.toReportBy(line);
+        }
+        var answer = shell.apply(line);
+        synchronized (this) {
+            accepted.ran(line, answer);
+            late.ran(line, answer);
+            if (answer.code() == 0) {
+                requireExcused(toReport.stream());
+            }
+        }
+        return answer;
+    }
+
+    public synchronized Set<String> acceptedRisks() {
+        return accepted.risks();
+    }
+
+    public synchronized boolean haveGroupsRead(List<ObservedRecord> log) {
+        return groups.values().stream()
+                .allMatch(group -> group.unread(log).findAny().isEmpty());
+    }
+
+    /** @param log what a new consumer with read_committed gets where the applications are now, in its order */
+    public synchronized void checkRecordsAndGroups(List<ObservedRecord> log) {
+        requireExcused(Stream.concat(
+                written.compare(log).stream(),
+                groups.values().stream().flatMap(group -> group.compare(log, written).stream())));
+    }
+
+    /** For both clusters. */
+    public synchronized void checkNoneGained(
+            IntendedPermissions intended, ClusterRole cluster, Set<ObservedPermission> now) {
+        requireExcused(intended.gained(cluster, now));
+    }
+
+    /** For the cluster that the applications should use. */
+    public synchronized void checkNoneLost(
+            IntendedPermissions intended, ClusterRole cluster, Set<ObservedPermission> now) {
+        requireExcused(intended.lost(cluster, now));
+    }
+
+    private void requireExcused(Stream<BrokenPromise> broken) {
+        var open = broken.filter(promise -> !accepted.excuses(promise))
+                .map(BrokenPromise::sentence)
+                .limit(MOST_SHOWN)
+                .toList();
+        if (!open.isEmpty()) {
+            throw new AssertionError(String.join("\n", open));
+        }
+    }
+}
