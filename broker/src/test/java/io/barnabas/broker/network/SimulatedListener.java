@@ -5,6 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 import io.barnabas.broker.network.admission.LoginQueue;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -61,10 +62,12 @@ public final class SimulatedListener {
     /** The broker's end of one connection. */
     public final class Socket {
         private final EmbeddedChannel channel = new EmbeddedChannel();
+        private final Connection connection;
         /** Whether the broker may have written or closed something since {@link #send} found nothing. */
         private boolean active = true;
 
         private Socket(Connection connection) {
+            this.connection = connection;
             // This memory is freed with the object, so that a simulated process may die without closing anything.
             channel.config().setAllocator(new UnpooledByteBufAllocator(false, true, false));
             channel.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
@@ -76,6 +79,11 @@ public final class SimulatedListener {
             });
             pipeline.addTo(channel, connection);
             channel.pipeline().fireChannelActive();
+        }
+
+        /** Stands for a login, which this listener does not offer. */
+        public void authenticateAs(ClientPrincipal principal) {
+            connection.authenticatedAs(principal);
         }
 
         /** Passes on bytes that the client has sent. */

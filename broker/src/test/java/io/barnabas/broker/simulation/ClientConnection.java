@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.function.BiConsumer;
 
 import io.barnabas.broker.network.SimulatedListener;
+import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ResponseHeader;
@@ -54,6 +55,11 @@ final class ClientConnection {
         toServer = new Direction(from, server.nodeId());
         toClient = new Direction(server.nodeId(), from);
         server.run(() -> socket = listener.connect(server.newThread()));
+    }
+
+    /** Makes this the connection of a user. Call it before the first request. */
+    void logIn(String user) {
+        server.run(() -> socket.authenticateAs(new ClientPrincipal("User:" + user, ClientPrincipal.ANONYMOUS.proof())));
     }
 
     /** One direction of the connection. Delivers all bytes in order. */

@@ -15,6 +15,7 @@ final class EventQueue implements Clock {
     private static final long START_MS = 1_700_000_000_000L;
     private static final int KEPT_LINES = 200;
 
+    private final int keptLines;
     private final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final ArrayDeque<String> lines = new ArrayDeque<>();
@@ -23,6 +24,12 @@ final class EventQueue implements Clock {
     private long fingerprint;
 
     EventQueue(long seed) {
+        this(seed, KEPT_LINES);
+    }
+
+    /** With a history of another length. */
+    EventQueue(long seed, int keptLines) {
+        this.keptLines = keptLines;
         // Without this, the first random numbers of neighbouring seeds would be almost equal.
         random = new Random(seed * 0x9E3779B97F4A7C15L);
     }
@@ -97,7 +104,7 @@ final class EventQueue implements Clock {
     /** Adds a line to the history of this run. The last lines are shown if the run fails. */
     void log(String line) {
         fingerprint = 31 * fingerprint + line.hashCode();
-        if (lines.size() == KEPT_LINES) {
+        if (lines.size() == keptLines) {
             lines.poll();
         }
         lines.add(String.format("%11.6f s  %s", nowNs / 1e9, line));

@@ -56,6 +56,8 @@ final class Site {
             "num.replica.fetchers", "1");
 
     final SimulatedCluster cluster;
+    private final Optional<String> user;
+    private final Map<String, Site> ofUsers = new HashMap<>();
     private final boolean isDurable;
     private final SimulatedTime time;
     private final EventQueue events;
@@ -64,6 +66,12 @@ final class Site {
 
     /** Starts the nodes. */
     Site(SimulatedTime time, String name, int size, boolean isDurable) {
+        this(time, name, size, isDurable, Map.of());
+    }
+
+    /** The same, with other settings. */
+    Site(SimulatedTime time, String name, int size, boolean isDurable, Map<String, String> overrides) {
+        user = Optional.empty();
         this.isDurable = isDurable;
         this.time = time;
         events = time.events();
@@ -71,9 +79,23 @@ final class Site {
         settings.put("default.replication.factor", Integer.toString(size));
         // One of two nodes cannot drop the other from the in-sync replicas, and must still end a transaction.
         settings.put("transaction.state.log.replication.factor", size == 3 ? "3" : "1");
+        settings.putAll(overrides);
         cluster =
                 new SimulatedCluster(new SimulatedNetwork(events, name), size, isDurable, Math.min(2, size), settings);
         time.drive(cluster);
+    }
+
+    private Site(Site anonymous, String user) {
+        this.user = Optional.of(user);
+        cluster = anonymous.cluster;
+        isDurable = anonymous.isDurable;
+        time = anonymous.time;
+        events = anonymous.events;
+    }
+
+    /** The same cluster, through the connections of a user. */
+    Site as(String name) {
+        return ofUsers.computeIfAbsent(name, first -> new Site(this, name));
     }
 
     List<SimulatedMachine> machines() {
@@ -173,7 +195,7 @@ final class Site {
     <R extends ApiMessage> void send(int nodeId, ApiMessage request, int version, Consumer<R> done) {
         var pool = idle.computeIfAbsent(nodeId, first -> new ArrayDeque<>());
         pool.removeIf(connection -> !connection.isOpen());
-        var connection = pool.isEmpty() ? cluster.connect(nodeId) : pool.pop();
+        var connection = pool.isEmpty() ? connect(nodeId) : pool.pop();
         if (connection == null) {
             events.afterMs(1, () -> done.accept(null));
             return;
@@ -182,6 +204,14 @@ final class Site {
             pool.push(connection);
             done.accept(response);
         });
+    }
+
+    private ClientConnection connect(int nodeId) {
+        var connection = cluster.connect(nodeId);
+        if (connection != null) {
+            user.ifPresent(connection::logIn);
+        }
+        return connection;
     }
 
     /** Sends a request until its response has no error. An error that cannot pass fails the test. */
