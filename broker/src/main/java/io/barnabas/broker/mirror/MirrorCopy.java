@@ -11,6 +11,7 @@ import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.mirror.WrittenBackBatches;
 import io.barnabas.storage.file.StorageException;
 
 /**
@@ -63,6 +64,13 @@ final class MirrorCopy {
     boolean sendsEpoch;
 
     final CopiedTransactions transactions;
+
+    /** Null unless the topic has moved, and a way back has begun to write. */
+    WrittenBackBatches writtenBack;
+    /** Below this offset, the source has got nothing but those batches since the move. */
+    volatile long writtenBackTo;
+    /** They end here at the latest. */
+    long foreignFrom = Long.MAX_VALUE;
 
     volatile long sourceEnd = MirrorRules.NONE;
     private volatile long heardMs;

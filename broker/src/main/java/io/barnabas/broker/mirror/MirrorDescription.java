@@ -133,7 +133,8 @@ final class MirrorDescription {
         } else if (topic.state() == MirrorTopicState.STOPPED) {
             led.waiting(topic.reason());
         } else if (topic.state() == MirrorTopicState.MOVED && sourceEnd >= 0) {
-            led.lateRecords(Math.max(0, sourceEnd - image.mirror().lateFrom(topic, index)));
+            led.lateRecords(Math.max(
+                    0, sourceEnd - Math.max(copy.writtenBackTo, image.mirror().lateFrom(topic, index))));
         }
         return led;
     }

@@ -8,10 +8,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.metadata.image.MirrorImage;
 import io.barnabas.metadata.image.MirrorSource;
 import io.barnabas.metadata.image.MirroredTopic;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.mirror.WrittenBackBatches;
 
 /**
  * This broker's work for one source. It keeps a {@link MirrorCopy} for each partition of the mirror that this broker
@@ -113,7 +116,7 @@ final class SourceCopier {
             for (int index = 0; index < count; index++) {
                 var partition = MirrorDescription.ledHere(context.partitions(), topic, index);
                 if (partition != null) {
-                    next.put(partition.name(), copyFor(partition, topic, mirror.firstProducerId()));
+                    next.put(partition.name(), copyFor(partition, topic, mirror));
                 }
             }
         }
@@ -131,7 +134,7 @@ final class SourceCopier {
         next.values().forEach(fetchers::place);
     }
 
-    private MirrorCopy copyFor(Partition partition, MirroredTopic topic, long firstProducerId) {
+    private MirrorCopy copyFor(Partition partition, MirroredTopic topic, MirrorImage mirror) {
         var known = copyOf(partition);
         int epoch = partition.leadership().epoch();
         if (known != null && known.leaderEpoch == epoch && known.state == topic.state()) {
@@ -141,11 +144,17 @@ final class SourceCopier {
                 partition,
                 epoch,
                 topic.state(),
-                new MirrorRules(partition.name(), topic.sourceTopicId(), topic.firstEpoch(), firstProducerId),
+                new MirrorRules(partition.name(), topic.sourceTopicId(), topic.firstEpoch(), mirror.firstProducerId()),
                 topic.fromOffset(partition.name().partition()),
                 new FollowerLead(context.maxLagMs(), mailbox.steadyMs()),
                 mailbox.nowMs());
-        if (known != null) {
+        copy.writtenBack = mirror.note(MirrorNoteKind.WAY_BACK, topic.name())
+                .filter(note -> note.topicId().equals(topic.topicId()) && note.producerId() >= 0)
+                .map(note -> new WrittenBackBatches(
+                        note.producerId(),
+                        Math.max(0, topic.movedAt(partition.name().partition()))))
+                .orElse(null);
+        if (known != null && copy.writtenBack == null) {
             copy.inherit(known);
         }
         return copy;

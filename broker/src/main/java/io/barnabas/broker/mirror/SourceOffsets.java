@@ -92,10 +92,24 @@ final class SourceOffsets {
             var end = ends.get(copy.name());
             if (end == null) {
                 source.refreshSoon();
+            } else if (copy.writtenBack != null) {
+                takeEndAfterWriteBack(copy, new MirrorVerdict.FetchFrom(brokerId, question.sourceEpoch), end);
             } else if (end >= copy.sourceEnd || copy.state != MirrorTopicState.COPYING) {
                 // A Fetch may have overtaken this answer, so it does not lower the end of a running copy.
                 copy.heard(end, clock.nowMs());
             }
+        }
+    }
+
+    private void takeEndAfterWriteBack(MirrorCopy copy, MirrorVerdict.FetchFrom leader, long end) {
+        if (!copy.busy) {
+            copy.busy = true;
+            Runnable searched = () -> {
+                copy.busy = false;
+                copy.heard(end, clock.nowMs());
+            };
+            new WrittenBackSearch(new SourceBatchProbe(source, mailbox, copy, leader), copy.writtenBack, searched)
+                    .upTo(end);
         }
     }
 

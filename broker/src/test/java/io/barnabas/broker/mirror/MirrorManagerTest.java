@@ -7,7 +7,9 @@ import io.barnabas.broker.partition.WriteMode;
 import io.barnabas.metadata.image.MirrorRecords;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.metadata.TopicRecord;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.record.RecordBatchBuilder;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -240,6 +242,28 @@ class MirrorManagerTest extends ScriptedMirror {
         partition().followerFetched(2, 1, FIRST_EPOCH, end, 0, end);
         pass(100);
         assertEquals(10, led().logEnd());
+    }
+
+    @Test
+    void recordsThatWereWrittenBackAreNotLate() {
+        source.write(1, 5);
+        start();
+        pass(1_000);
+        lead(FIRST_EPOCH + 1, WriteMode.WRITABLE);
+        change(records -> {
+            records.put(topic.inState(MirrorTopicState.MOVED, "", 2).withMovedAt(new long[] {5}));
+            records.note(MirrorNoteKind.WAY_BACK.keyFor("t"), ID.topicId() + " 7 0");
+        });
+        for (int sequence = 0; sequence < 20; sequence += 2, source.end += 2) {
+            source.batches.add(SourceBatches.fill(
+                    new RecordBatchBuilder().baseOffset(source.end).producer(7, (short) 0, sequence), 2));
+        }
+        pass(5_000);
+        assertEquals(List.of(25L, 0L), List.of(led().sourceEnd(), led().lateRecords()));
+        source.write(3, 3);
+        restart();
+        pass(5_000);
+        assertEquals(9, led().lateRecords());
     }
 
     @Test

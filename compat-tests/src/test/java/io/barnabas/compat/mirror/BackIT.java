@@ -196,8 +196,9 @@ class BackIT extends Fenceable {
 
         var plan = clusters.succeed(PLAN + "unsure");
         assertTrue(plan.err().contains("cannot tell") && plan.err().contains("WRITE on 1 topic"), plan::toString);
-        assertRefuses(BACK + "unsure", "cannot tell", "is gone, so producers can write");
-        assertRefuses(BACK + "unsure", "lacks", "WRITE on 1 topic (unsure)", "write block may be gone");
+        assertRefuses(BACK + "unsure", "cannot tell", "can go on here", "write block is gone");
+        receipts.write(target);
+        assertRefuses(BACK + "unsure", "lacks", "WRITE on 1 topic (unsure)", "write block is gone");
 
         create(allow(literal("unsure"), US, AclOperation.WRITE));
         clusters.succeed(BACK + "unsure");

@@ -151,7 +151,7 @@ final class MirrorsDecider {
             case MOVE -> topics.forEach(topic -> MirrorStates.move(change, topic, request.forced()));
             case DETACH -> topics.forEach(topic -> MirrorStates.detach(change, topic));
             case CLOSE -> topics.forEach(topic -> MirrorStates.close(change, change.topic(topic)));
-            case REOPEN -> topics.forEach(topic -> MirrorStates.reopen(change, change.topic(topic)));
+            case REOPEN -> topics.forEach(topic -> MirrorStates.reopen(change, change.topic(topic), request.forced()));
             case RETURN -> topics.forEach(topic -> MirrorStates.returned(change, change.topic(topic)));
             case NOTE, FINISH -> {}
         }

@@ -18,6 +18,7 @@ import io.barnabas.protocol.message.StopMirrorRequest;
 import io.barnabas.protocol.metadata.ConfigRecord;
 import io.barnabas.protocol.metadata.PartitionChangeRecord;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.mirror.MirrorFence;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -187,6 +188,14 @@ class MirrorsDeciderTest {
         assertEquals(COPYING, bench.topic("t").state());
         bench.succeed("t", MirrorAction.RECOPY);
         assertEquals(0, bench.mirror().gaps(bench.topic("t"), 0).missed());
+    }
+
+    @Test
+    void aWayBackThatCannotLiftTheFenceReopensByForce() {
+        bench.succeed("t", SET_FENCE, MOVE, CLOSE, LIFT_FENCE);
+        bench.succeed(bench.request(REOPEN, "t").forced(true));
+        assertTrue(bench.topic("t").isWritable());
+        assertEquals(MirrorFence.SET, bench.topic("t").fence());
     }
 
     private long missed(int partition, long from, long to) {

@@ -114,10 +114,15 @@ public final class MirrorStates {
         }
     }
 
-    public static void reopen(MirrorChange change, MirroredTopic topic) {
+    /**
+     * By force, it gives up the lifting of a fence, which a lost source would never let end. The fence stays on record,
+     * because its ACLs may still be there.
+     */
+    public static void reopen(MirrorChange change, MirroredTopic topic, boolean forced) {
         if (topic.state() == MirrorTopicState.CLOSED) {
-            requireNotLifting(topic);
-            enter(change, topic, MirrorTopicState.MOVED);
+            var next = forced && topic.fence() == MirrorFence.LIFTING ? topic.withFence(MirrorFence.SET) : topic;
+            requireNotLifting(next);
+            enter(change, next, MirrorTopicState.MOVED);
         } else if (topic.state() != MirrorTopicState.MOVED) {
             throw notNow(topic, "be opened again");
         }

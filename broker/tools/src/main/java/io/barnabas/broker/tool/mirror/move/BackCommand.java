@@ -1,16 +1,23 @@
 package io.barnabas.broker.tool.mirror.move;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
 /** {@code mirror back}: returns moved topics to the source, if their offsets can stay the same. */
@@ -19,12 +26,21 @@ public final class BackCommand {
     private final AlterMirrorCalls changes;
     private final BackRights rights;
     private final SourceWriteBack returning;
+    private final Set<String> warnings = new HashSet<>();
 
     public BackCommand(MirrorClusters migration) {
         this.migration = migration;
         this.changes = new AlterMirrorCalls(migration);
         this.rights = new BackRights(migration);
         this.returning = new SourceWriteBack(migration);
+    }
+
+    /** Under which an unfinished way back has written to the source. Such records are here already, and no late writes. */
+    public static OptionalLong producerId(MirrorState withNotes, MirrorTopic topic) {
+        return BackNote.of(withNotes, topic).stream()
+                .mapToLong(BackNote::producerId)
+                .filter(id -> id >= 0)
+                .findFirst();
     }
 
     public void run(TopicChoice choice, boolean confirmed) {
@@ -43,15 +59,18 @@ public final class BackCommand {
         }
         var names = all.in(MirrorTopicState.MOVED, MirrorTopicState.CLOSED).names();
         if (!confirmed) {
-            long records = waiting.get(() -> new BackRules(migration).require(notBegun(look(names))));
-            waiting.get(() -> rights.require(look(names))).ifPresent(migration.output()::warn);
-            waiting.get(() -> returning.newTimestamps(look(names))).ifPresent(migration.output()::warn);
-            showPlan(names, records);
+            var rules = waiting.get(() -> BackRules.check(migration, look(names)));
+            waiting.until(() -> requireNoObstacles(look(names), rules, choice));
+            showPlan(names, rules.newRecords());
             return;
         }
         if (!names.isEmpty()) {
-            begin(names, waiting);
-            complete(names, waiting);
+            try {
+                begin(names, choice, waiting);
+                complete(names, waiting);
+            } catch (ApiException failure) {
+                throw new ApiException(failure.error(), failure.getMessage() + "\n" + reopen(names));
+            }
         }
         migration
                 .output()
@@ -77,69 +96,109 @@ public final class BackCommand {
         migration.output().result(json, lines);
     }
 
-    /** Closes the topics here, and notes that the source may change. If that fails, they are open again. */
-    private void begin(Set<String> names, StepRepeater waiting) {
-        var rules = new BackRules(migration);
-        try {
-            waiting.until(() -> rules.require(notBegun(look(names)).in(MirrorTopicState.MOVED)));
-            var doubt = waiting.get(() -> rights.require(look(names)));
-            doubt.ifPresent(migration.output()::warn);
-            waiting.until(() -> GroupHandover.requireNoMembers(migration.target(), names, "here"));
-            waiting.until(() -> {
-                changes.send(MirrorAction.CLOSE, look(names).in(MirrorTopicState.MOVED));
-                long turn = changes.nextTurn();
-                var topics = notBegun(closed(names));
-                rules.require(topics);
-                // Applications may have written or committed since the first look.
-                rights.require(topics)
-                        .filter(text -> !doubt.equals(Optional.of(text)))
-                        .ifPresent(migration.output()::warn);
-                changes.send(MirrorAction.NOTE, topics, turn, BackNote.BEGUN::addTo);
-            });
-        } catch (ApiException failure) {
-            throw new ApiException(failure.error(), failure.getMessage() + " " + reopen(names));
+    /** A step that only reads. */
+    private FindingsVerdict requireNoObstacles(ChosenTopics topics, BackRules rules, TopicChoice choice) {
+        var findings = new ArrayList<>(rules.obstacles());
+        if (!topics.isEmpty()) {
+            BackRules.collect(findings, () -> rights.require(topics).ifPresent(this::warnOnce));
+            findings.addAll(TopicsLeftBehind.find(migration, topics.state(), choice));
+        }
+        var verdict = new FindingsVerdict(migration, findings);
+        verdict.requireClear();
+        verdict.accepted().forEach(this::warnOnce);
+        returning.newTimestamps(topics).ifPresent(this::warnOnce);
+        return verdict;
+    }
+
+    private void warnOnce(String sentence) {
+        if (warnings.add(sentence)) {
+            migration.output().warn(sentence);
         }
     }
 
-    /** Returns a sentence that says where the topics stand. */
+    /** Closes the topics here, and notes that the source may change. */
+    private void begin(Set<String> names, TopicChoice choice, StepRepeater waiting) {
+        waiting.until(() -> {
+            var topics = look(names);
+            requireNoObstacles(topics, BackRules.check(migration, topics), choice);
+        });
+        waiting.until(() -> GroupHandover.requireNoMembers(migration.target(), names, "here"));
+        waiting.until(() -> {
+            // In a turn, so that a request that arrives late cannot close what has been opened again.
+            changes.send(
+                    MirrorAction.CLOSE,
+                    look(names).in(MirrorTopicState.MOVED),
+                    changes.nextTurn(),
+                    (request, topic) -> {});
+            long turn = changes.nextTurn();
+            var topics = closed(names);
+            // Applications may have written or committed since the first look.
+            requireNoObstacles(topics, BackRules.check(migration, topics), choice)
+                    .remember();
+            changes.send(MirrorAction.NOTE, notBegun(topics), turn, BackNote.BEGUN::addTo);
+        });
+    }
+
+    private void complete(Set<String> names, StepRepeater waiting) {
+        waiting.until(() -> new SourceFence(migration).requireLifted(look(names).names()));
+        waiting.until(() -> {
+            // One turn for all: a topic that was opened meanwhile may have more records, and must not count as
+            // returned.
+            long turn = changes.nextTurn();
+            returning.requireProducers(underWay(names), turn);
+            var topics = underWay(names);
+            returning.requireRecords(topics);
+            returning.requireOffsets(topics.names());
+            changes.send(MirrorAction.RETURN, topics, turn, BackNote::removeIn);
+        });
+    }
+
+    /** Gives producers a cluster after a failure, and returns sentences that say which. This one has all records. */
     private String reopen(Set<String> names) {
         try {
             return StepRepeater.toUndo(migration).get(() -> {
                 long turn = changes.nextTurn();
+                changes.send(
+                        MirrorAction.REOPEN,
+                        look(names).in(MirrorTopicState.CLOSED),
+                        turn,
+                        (request, topic) -> request.forced(true));
                 var topics = look(names);
-                var untouched = notBegun(topics);
-                changes.send(MirrorAction.REOPEN, untouched.in(MirrorTopicState.CLOSED), turn, (request, topic) -> {});
-                return untouched.topics().size() == topics.topics().size()
-                        ? "The source is unchanged, and applications can go on here."
-                        : "Some topics are on their way back, and stay closed here. Their write block may be gone.";
+                for (var place : topics.places()) {
+                    if (topics.state()
+                            .led(place.topic(), place.partition())
+                            .filter(led -> !led.writable())
+                            .isPresent()) {
+                        throw StepRepeater.notYet(place + " takes no writes here yet.");
+                    }
+                }
+                return whereToWrite(names, topics);
             });
         } catch (ApiException e) {
-            return "The topics may be closed here; run the command again. " + e.getMessage();
+            return "The topics may be closed here. Run the command again: it returns them, or opens them here. "
+                    + e.getMessage();
         }
     }
 
-    private void complete(Set<String> names, StepRepeater waiting) {
-        var fence = "The write block at the source may be gone.";
-        try {
-            waiting.until(
-                    () -> new SourceFence(migration).requireLifted(look(names).names()));
-            fence = "Any write block at the source is gone, so producers can write there.";
-            var timestamps = waiting.get(() -> returning.newTimestamps(underWay(names)));
-            waiting.until(() -> {
-                long turn = changes.nextTurn();
-                returning.requireProducers(underWay(names), turn);
-            });
-            waiting.until(() -> returning.requireRecords(underWay(names)));
-            waiting.until(() -> returning.requireOffsets(underWay(names).names()));
-            waiting.until(() ->
-                    changes.send(MirrorAction.RETURN, underWay(names), AlterMirrorCalls.ANY_TURN, BackNote::removeIn));
-            timestamps.ifPresent(migration.output()::warn);
-        } catch (ApiException e) {
-            throw new ApiException(
-                    e.error(),
-                    e.getMessage() + " " + fence + " The topics are closed here, and have all their records."
-                            + " Run the command again to go on, or \"barnabas mirror finish\" to stay here.");
+    private static String whereToWrite(Set<String> names, ChosenTopics open) {
+        var returned = new TreeSet<>(names);
+        returned.removeAll(open.names());
+        if (returned.isEmpty() && notBegun(open).names().equals(names)) {
+            return "The source is unchanged, and applications can go on here.";
         }
+        var sentences = new ArrayList<String>();
+        if (!returned.isEmpty()) {
+            sentences.add(
+                    "Back at the source, where producers must write now: " + CutOverPhrases.topics(returned) + ".");
+        }
+        if (!open.isEmpty()) {
+            sentences.add("This cluster has all records of " + open.words()
+                    + " and takes writes, so applications can go on here."
+                    + " Keep them from the source, whose write block "
+                    + (open.with(MirrorFence.SET).isEmpty() ? "is" : "may be")
+                    + " gone. A later \"barnabas mirror back\" writes only what the source still lacks.");
+        }
+        return String.join(" ", sentences);
     }
 
     /** Leaves out what another command has returned or copied anew meanwhile. */

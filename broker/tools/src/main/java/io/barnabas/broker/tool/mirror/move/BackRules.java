@@ -1,16 +1,25 @@
 package io.barnabas.broker.tool.mirror.move;
 
-import java.util.function.Consumer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.LogBound;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.check.RecordVerification;
 import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
 import io.barnabas.broker.tool.mirror.check.VerificationDepth;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
-import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.record.Compression;
+import io.barnabas.protocol.record.Record;
 
 /**
  * Whether topics can go back with the same offsets. A producer cannot choose offsets, leave gaps or write markers. So
@@ -20,75 +29,140 @@ final class BackRules {
     static final String ALTERNATIVES = "With other offsets, MirrorMaker 2 can copy the topics back. With the same ones,"
             + " \"barnabas hand-back\" gives the disks of a stopped single node to Kafka.";
 
-    private final MirrorClusters migration;
+    /** Records age until they are written. These three allow for a slow source. */
+    private static final long MARGIN_MS = 10_000;
 
-    BackRules(MirrorClusters migration) {
+    private static final long MS_PER_PARTITION = 100;
+    private static final long BYTES_PER_MS = 1_000;
+
+    private final MirrorClusters migration;
+    private final ChosenTopics topics;
+    private final List<MigrationFinding> obstacles = new ArrayList<>();
+    private long records;
+    private long bytes;
+    private int partitions;
+
+    private BackRules(MirrorClusters migration, ChosenTopics topics) {
         this.migration = migration;
+        this.topics = topics;
     }
 
-    /**
-     * A step for {@link StepRepeater} that only reads.
-     *
-     * @return the number of new records
-     */
-    long require(ChosenTopics topics) {
-        if (topics.isEmpty()) {
-            return 0;
+    /** A step for {@link StepRepeater} that only reads. */
+    static BackRules check(MirrorClusters migration, ChosenTopics topics) {
+        var rules = new BackRules(migration, topics);
+        if (!topics.isEmpty()) {
+            collect(rules.obstacles, rules::checkTopics);
         }
-        requireUnchangedSource(topics);
-        var reader = new StoredBatchReader(migration.target());
-        long records = 0;
-        for (var place : topics.places()) {
-            records += readNew(reader, topics, place, topics.movedAt(place), batch -> {});
+        return rules;
+    }
+
+    /** Turns the refusal of a check into an obstacle, so that the other checks still run. */
+    static void collect(List<MigrationFinding> obstacles, Runnable check) {
+        try {
+            check.run();
+        } catch (ApiException e) {
+            if (e.error() != ErrorCode.POLICY_VIOLATION) {
+                throw e;
+            }
+            obstacles.add(MigrationFinding.obstacle(e.getMessage()));
         }
+    }
+
+    List<MigrationFinding> obstacles() {
+        return obstacles;
+    }
+
+    /** How many the source still lacks. */
+    long newRecords() {
         return records;
     }
 
-    private void requireUnchangedSource(ChosenTopics topics) {
-        var source = new SourceTopicMetadata(migration.source(), topics);
-        for (var topic : topics.topics()) {
-            if (source.partitionCount(topic.name()) != topic.partitionCount()) {
-                throw CutOverPhrases.refusal(
-                        topic.name() + " has " + CutOverPhrases.count(topic.partitionCount(), "partition")
-                                + " here and " + source.partitionCount(topic.name())
-                                + " at the source. Add the missing ones first.");
+    private void checkTopics() {
+        var source = migration.source();
+        var metadata = new SourceTopicMetadata(source, topics);
+        var from = checkEnds(source);
+        var configs = source.configs().ofTopics(topics.names());
+        var reader = new StoredBatchReader(migration.target());
+        var all = new ArrayList<SourceWriteLimits>();
+        for (var theirs : metadata.all()) {
+            var topic = topics.state().topic(theirs.name());
+            if (theirs.partitions().size() != topic.partitionCount()) {
+                obstacles.add(MigrationFinding.obstacle(topic.name() + " has "
+                        + CutOverPhrases.count(topic.partitionCount(), "partition") + " here and "
+                        + theirs.partitions().size() + " at the source. Add the missing ones first."));
             }
-        }
-        var ends = migration.source().partitions().bounds(topics.names(), LogBound.LOG_END);
-        for (var place : topics.places()) {
-            long gained = ends.get(place) - topics.movedAt(place);
-            if (gained != 0) {
-                throw impossible(place + " moved at offset " + topics.movedAt(place) + ", but ends at "
-                        + ends.get(place) + " at the source, "
-                        + (gained > 0 ? "where others have written." : "which has lost records."));
+            var limits = new SourceWriteLimits(configs.get(topic.name()));
+            var written = new HashSet<Integer>();
+            for (var place : ChosenTopics.places(topic)) {
+                collect(
+                        obstacles,
+                        () -> readNew(reader, topics, place, from.get(place), (record, compression) -> {
+                            limits.add(record, compression);
+                            written.add(place.partition());
+                            records++;
+                            bytes += PartitionWriteBack.mostBytesOf(record);
+                        }));
             }
+            theirs.partitions().stream()
+                    .filter(each -> written.contains(each.partitionIndex()))
+                    .forEach(limits::add);
+            partitions += written.size();
+            all.add(limits);
         }
-        // These were never compared, and a source that had failed may have other records below the same end.
-        new RecordVerification(migration)
-                .run(topics.where(MirrorTopic::forced).names(), VerificationDepth.COMPACTED_IN_FULL)
-                .ifPresent(difference -> {
-                    throw impossible(difference.sentence());
-                });
+        compareForced();
+        long nowMs = migration.clock().nowMs();
+        long doneMs = nowMs + MARGIN_MS + partitions * MS_PER_PARTITION + bytes / BYTES_PER_MS;
+        all.forEach(limits -> obstacles.addAll(limits.obstacles(nowMs, doneMs)));
     }
 
-    /**
-     * Passes on the batches from an offset to our high watermark, as long as a producer can repeat them.
-     *
-     * @return the number of records
-     */
-    static long readNew(
+    /** Returns the first offset of each partition that no earlier command has written back. */
+    private Map<TopicPartition, Long> checkEnds(Client source) {
+        var starts = source.partitions().bounds(topics.names(), LogBound.START);
+        var ends = source.partitions().bounds(topics.names(), LogBound.LOG_END);
+        var from = new HashMap<TopicPartition, Long>();
+        for (var place : topics.places()) {
+            long movedAt = topics.movedAt(place);
+            long end = ends.getOrDefault(place, movedAt);
+            from.put(place, movedAt);
+            collect(obstacles, () -> {
+                if (end > movedAt
+                        && BackNote.of(topics.state(), topics.state().topic(place.topic()))
+                                .isPresent()) {
+                    long to = Math.min(end, topics.led(place).logEnd());
+                    PartitionWriteBack.requireOurs(
+                            source, topics, place, Math.max(movedAt, starts.getOrDefault(place, 0L)), to);
+                    from.put(place, to);
+                } else if (end != movedAt) {
+                    throw impossible(place + " moved at offset " + movedAt + ", but ends at " + end + " at the source, "
+                            + (end > movedAt ? "where others have written." : "which has lost records."));
+                }
+            });
+        }
+        return from;
+    }
+
+    /** These were never compared, and a source that had failed may have other records below the same end. */
+    private void compareForced() {
+        new RecordVerification(migration)
+                .run(topics.where(MirrorTopic::forced).names(), VerificationDepth.COMPACTED_IN_FULL).stream()
+                        .forEach(difference -> obstacles.add(MigrationFinding.obstacle(
+                                impossible(difference.sentence()).getMessage())));
+    }
+
+    /** Passes on the records from an offset to our high watermark, as long as a producer can repeat them. */
+    static void readNew(
             StoredBatchReader reader,
             ChosenTopics topics,
             TopicPartition place,
             long from,
-            Consumer<RecordBatch> batches) {
+            BiConsumer<Record, Compression> records) {
         var led = topics.led(place);
         long to = led.highWatermark();
         if (to < topics.movedAt(place)) {
             throw StepRepeater.notYet(place + " ends at " + to + " here, below the offset at which it moved.");
         }
         if (from >= to) {
-            return 0;
+            return;
         }
         if (led.logStart() > from) {
             throw impossible("The new records of " + place + " below offset " + led.logStart() + " are deleted here.");
@@ -101,13 +175,18 @@ final class BackRules {
             if (batch.baseOffset() > next[0] || batch.count() != batch.lastOffsetDelta() + 1) {
                 throw compacted(place, next[0]);
             }
-            batches.accept(batch);
+            try (var cursor = batch.cursor()) {
+                while (cursor.advance()) {
+                    if (cursor.offset() >= from) {
+                        records.accept(cursor.record(), batch.compression());
+                    }
+                }
+            }
             next[0] = batch.nextOffset();
         });
         if (next[0] < to) {
             throw compacted(place, next[0]);
         }
-        return to - from;
     }
 
     private static ApiException compacted(TopicPartition place, long offset) {

@@ -7,6 +7,7 @@ import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.ProduceResponse;
+import io.barnabas.protocol.mirror.WrittenBackBatches;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatchBuilder;
@@ -22,9 +23,8 @@ final class PartitionWriteBack {
     /** The most that a record takes besides its content. */
     private static final int RECORD_OVERHEAD_BYTES = 21;
 
-    private final Client source;
     private final TopicPartition place;
-    private final long movedAt;
+    private final WrittenBackBatches written;
     private final BackNote producer;
     private final PartitionAdmin leaders;
     private final int batchBytes;
@@ -32,17 +32,10 @@ final class PartitionWriteBack {
     private long builderBytes;
     private long next;
 
-    /** @param mostBytes the topic's {@code max.message.bytes} at the source */
-    PartitionWriteBack(
-            Client source,
-            TopicPartition place,
-            long movedAt,
-            BackNote producer,
-            PartitionAdmin leaders,
-            int mostBytes) {
-        this.source = source;
+    /** @param mostBytes of a batch at the source */
+    PartitionWriteBack(TopicPartition place, long movedAt, BackNote producer, PartitionAdmin leaders, int mostBytes) {
         this.place = place;
-        this.movedAt = movedAt;
+        this.written = new WrittenBackBatches(producer.producerId(), movedAt);
         this.producer = producer;
         this.leaders = leaders;
         // A codec can make records larger.
@@ -50,40 +43,38 @@ final class PartitionWriteBack {
     }
 
     /** Refuses unless the source has only our records in this range. */
-    void requireOurs(long from, long to) {
+    static void requireOurs(Client source, ChosenTopics topics, TopicPartition place, long from, long to) {
+        long producerId = BackCommand.producerId(topics.state(), topics.state().topic(place.topic()))
+                .orElse(-1);
+        var ours = new WrittenBackBatches(producerId, topics.movedAt(place));
         new StoredBatchReader(source).read(place, from, to, StoredBatchReader.Isolation.UNCOMMITTED, batch -> {
-            if (batch.producerId() != producer.producerId() || batch.baseSequence() != sequenceAt(batch.baseOffset())) {
-                throw foreignWrite(batch.baseOffset());
+            if (!ours.includes(batch)) {
+                throw foreignWrite(place, batch.baseOffset());
             }
         });
+    }
+
+    static long mostBytesOf(Record record) {
+        return RECORD_OVERHEAD_BYTES + RecordBatchBuilder.contentBytes(record.key(), record.value(), record.headers());
     }
 
     /** @param from where the partition ends at the source */
     void send(StoredBatchReader ours, ChosenTopics topics, long from) {
         next = from;
-        BackRules.readNew(ours, topics, place, from, batch -> {
-            try (var records = batch.cursor()) {
-                while (records.advance()) {
-                    if (records.offset() >= from) {
-                        add(records.record(), batch.compression());
-                    }
-                }
-            }
-        });
+        BackRules.readNew(ours, topics, place, from, this::add);
         flush();
     }
 
     /** Small batches are joined, because a request takes only one for each partition. */
     private void add(Record record, Compression compression) {
-        long bytes =
-                RECORD_OVERHEAD_BYTES + RecordBatchBuilder.contentBytes(record.key(), record.value(), record.headers());
+        long bytes = mostBytesOf(record);
         if (builderBytes + bytes > batchBytes) {
             flush();
         }
         if (builder == null) {
             builder = new RecordBatchBuilder()
                     .compression(compression)
-                    .producer(producer.producerId(), producer.producerEpoch(), sequenceAt(next));
+                    .producer(producer.producerId(), producer.producerEpoch(), written.sequenceAt(next));
         }
         builder.append(record.timestamp(), record.key(), record.value(), record.headers());
         builderBytes += bytes;
@@ -106,7 +97,7 @@ final class PartitionWriteBack {
         switch (error) {
             case NONE -> {
                 if (answer.baseOffset() != next) {
-                    throw foreignWrite(next);
+                    throw foreignWrite(place, next);
                 }
             }
             case DUPLICATE_SEQUENCE_NUMBER, OUT_OF_ORDER_SEQUENCE_NUMBER -> throw StepRepeater.notYet(sentence);
@@ -114,11 +105,7 @@ final class PartitionWriteBack {
         }
     }
 
-    private int sequenceAt(long offset) {
-        return (int) ((offset - movedAt) & Integer.MAX_VALUE);
-    }
-
-    private ApiException foreignWrite(long offset) {
+    private static ApiException foreignWrite(TopicPartition place, long offset) {
         return BackRules.impossible("Somebody else has written to " + place + " at the source, at offset " + offset
                 + ". Our new records may be there in part, and those from this offset on at other offsets.");
     }

@@ -1,6 +1,6 @@
 package io.barnabas.broker.tool.mirror.move;
 
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,11 +23,11 @@ import io.barnabas.protocol.record.RecordBatch;
 
 /** What {@code back} writes to the source: the new records and the offsets of groups. Steps for {@link StepRepeater}. */
 final class SourceWriteBack {
-    private static final String MOST_BYTES = "max.message.bytes";
     private static final String TIMESTAMP_TYPE = "message.timestamp.type";
 
     private final MirrorClusters migration;
-    private final Set<TopicPartition> complete = new HashSet<>();
+    /** Another command may open a topic again, so a partition is complete only up to an offset. */
+    private final Map<TopicPartition, Long> completeTo = new HashMap<>();
 
     SourceWriteBack(MirrorClusters migration) {
         this.migration = migration;
@@ -72,7 +72,7 @@ final class SourceWriteBack {
 
     void requireRecords(ChosenTopics topics) {
         var places = topics.places().stream()
-                .filter(place -> !complete.contains(place) && hasNewRecords(topics, place))
+                .filter(place -> topics.led(place).logEnd() > completeTo.getOrDefault(place, topics.movedAt(place)))
                 .toList();
         if (places.isEmpty()) {
             return;
@@ -80,7 +80,8 @@ final class SourceWriteBack {
         var source = migration.source();
         var names = places.stream().map(TopicPartition::topic).distinct().toList();
         var leaders = source.partitions().knowing(new SourceTopicMetadata(source, topics).all());
-        var configs = source.configs().values(ConfigAdmin.Type.TOPIC, names, MOST_BYTES);
+        var configs = source.configs().ofTopics(names);
+        configs.values().forEach(result -> Client.check(result.errorCode(), result.errorMessage()));
         var starts = source.partitions().bounds(names, LogBound.START);
         var replicated = source.partitions().bounds(names, LogBound.HIGH_WATERMARK);
         var ends = source.partitions().bounds(names, LogBound.LOG_END);
@@ -95,16 +96,15 @@ final class SourceWriteBack {
                 throw StepRepeater.notYet("The source has not replicated the last records of " + place + ".");
             }
             var resending = new PartitionWriteBack(
-                    source,
                     place,
                     movedAt,
                     note(topics, topics.state().topic(place.topic())),
                     leaders,
-                    Integer.parseInt(configs.get(place.topic())));
-            resending.requireOurs(Math.max(movedAt, starts.get(place)), end);
+                    new SourceWriteLimits(configs.get(place.topic())).mostBatchBytes());
+            PartitionWriteBack.requireOurs(source, topics, place, Math.max(movedAt, starts.get(place)), end);
             migration.output().progress("Writing the new records of " + place + " to the source.");
             resending.send(ours, topics, end);
-            complete.add(place);
+            completeTo.put(place, topics.led(place).logEnd());
         }
     }
 
