@@ -7,7 +7,14 @@ package io.barnabas.broker.client;
  * @param metadata never null
  */
 public record CommittedPosition(long offset, int epoch, String metadata) {
+    /** Clients take this for "no offset". */
+    public static final CommittedPosition NONE = at(-1);
+
     public CommittedPosition {
         metadata = metadata == null ? "" : metadata;
+    }
+
+    public static CommittedPosition at(long offset) {
+        return new CommittedPosition(offset, -1, "");
     }
 }

@@ -1,5 +1,6 @@
 package io.barnabas.broker.client;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ public final class ConfigAdmin {
             7, "client metrics",
             8, "group");
     private static final int DEFAULT = 5;
+    private static final int OF_GROUP = 8;
 
     private static final int DESCRIBED_AT_ONCE = 500;
     private static final byte SET = 0;
@@ -63,6 +65,10 @@ public final class ConfigAdmin {
     /** Describes the source of a value in words. */
     public static String source(byte source) {
         return SOURCES.getOrDefault((int) source, "unknown");
+    }
+
+    public static boolean isSetByGroup(DescribeConfigsResourceResult config) {
+        return config.configSource() == OF_GROUP;
     }
 
     public static boolean isDefault(DescribeConfigsResourceResult config) {
@@ -87,10 +93,18 @@ public final class ConfigAdmin {
      * @param keys none for all
      */
     public SortedMap<String, DescribeConfigsResult> ofTopics(Collection<String> names, String... keys) {
+        return ofMany(Type.TOPIC, names, keys);
+    }
+
+    /** Like {@link #ofTopics}. */
+    public SortedMap<String, DescribeConfigsResult> ofGroups(Collection<String> names) {
+        return ofMany(Type.GROUP, names);
+    }
+
+    private SortedMap<String, DescribeConfigsResult> ofMany(Type type, Collection<String> names, String... keys) {
         SortedMap<String, DescribeConfigsResult> results = new TreeMap<>();
         for (var some : RequestPortions.of(names, DESCRIBED_AT_ONCE)) {
-            ask(Type.TOPIC, some, describeRequest(Type.TOPIC, some, keys))
-                    .forEach(one -> results.put(one.resourceName(), one));
+            ask(type, some, describeRequest(type, some, keys)).forEach(one -> results.put(one.resourceName(), one));
         }
         return results;
     }
@@ -172,6 +186,19 @@ public final class ConfigAdmin {
         names.forEach(name -> all.resources()
                 .addAll(request(Type.TOPIC, name, changes.apply(name)).resources()));
         return client.<IncrementalAlterConfigsResponse>ask(all).responses();
+    }
+
+    /** Like {@link #alterTopics}, for any number of groups. */
+    public List<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> alterGroups(
+            Map<String, Map<String, String>> changes, boolean validateOnly) {
+        var results = new ArrayList<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse>();
+        for (var some : RequestPortions.of(changes.keySet(), CoordinatorRoutes.GROUPS_AT_ONCE)) {
+            var all = new IncrementalAlterConfigsRequest().validateOnly(validateOnly);
+            some.forEach(name -> all.resources()
+                    .addAll(request(Type.GROUP, name, changes.get(name)).resources()));
+            results.addAll(client.<IncrementalAlterConfigsResponse>ask(all).responses());
+        }
+        return results;
     }
 
     private static IncrementalAlterConfigsRequest request(Type type, String name, Map<String, String> changes) {

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ConsumerGroupDescribeRequest;
 import io.barnabas.protocol.message.ConsumerGroupDescribeResponse;
 import io.barnabas.protocol.message.DeleteGroupsRequest;
@@ -19,6 +20,7 @@ import io.barnabas.protocol.message.DeleteGroupsResponse;
 import io.barnabas.protocol.message.DescribeGroupsRequest;
 import io.barnabas.protocol.message.DescribeGroupsResponse;
 import io.barnabas.protocol.message.DescribeGroupsResponse.DescribedGroupMember;
+import io.barnabas.protocol.message.DescribeShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.HeartbeatRequest;
 import io.barnabas.protocol.message.HeartbeatResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
@@ -31,6 +33,7 @@ import io.barnabas.protocol.message.OffsetDeleteResponse;
 /** Lists, describes and deletes consumer groups and classic groups. All methods throw ApiException with the broker's error message. */
 public final class GroupAdmin {
     private static final String CONSUMERS = "consumer";
+    private static final String NO_SUCH_GROUP = "barnabas-no-such-group";
     private static final List<String> OFFSETS_TOPIC = List.of("__consumer_offsets");
 
     private final Client client;
@@ -117,6 +120,32 @@ public final class GroupAdmin {
         response.topics().forEach(topic -> topic.partitions()
                 .forEach(partition -> leaders.put(partition.partitionIndex(), partition.leaderId())));
         return leaders;
+    }
+
+    /** Whether start offsets of share groups can be read and set. A broker lists these APIs also if they are off. */
+    public boolean servesShareOffsets() {
+        if (!client.supports(ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS, 0)
+                || !client.supports(ApiKey.ALTER_SHARE_GROUP_OFFSETS, 0)) {
+            return false;
+        }
+        return client
+                .<DescribeShareGroupOffsetsResponse>askEach(
+                        client.brokerIds(), id -> ShareGroupOffsets.request(List.of(NO_SUCH_GROUP)))
+                .values()
+                .stream()
+                .flatMap(response -> response.groups().stream())
+                .noneMatch(group -> group.errorCode() == ErrorCode.UNSUPPORTED_VERSION.code());
+    }
+
+    /** Whether the user is refused a group that no ACL names. */
+    public boolean refusesUnknownGroups() {
+        return client
+                .<DescribeGroupsResponse>askEach(
+                        client.brokerIds(), id -> new DescribeGroupsRequest().groups(List.of(NO_SUCH_GROUP)))
+                .values()
+                .stream()
+                .flatMap(response -> response.groups().stream())
+                .anyMatch(group -> group.errorCode() == ErrorCode.GROUP_AUTHORIZATION_FAILED.code());
     }
 
     /** Those of a broker's groups that the user may not describe. */

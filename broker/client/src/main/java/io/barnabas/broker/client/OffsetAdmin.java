@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.message.AlterShareGroupOffsetsResponse;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeShareGroupOffsetsResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.barnabas.protocol.message.OffsetCommitRequest;
@@ -23,6 +25,7 @@ import io.barnabas.protocol.message.OffsetFetchRequest;
 import io.barnabas.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.barnabas.protocol.message.OffsetFetchResponse;
 import io.barnabas.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import io.barnabas.protocol.mirror.MirrorCommits;
 
 /** Reads and commits the offsets of many groups. */
 public final class OffsetAdmin {
@@ -33,6 +36,10 @@ public final class OffsetAdmin {
 
     private final Client client;
     private final AdminDriver<String> driver;
+
+    /** Thousands of groups may read the same partitions, and share these keys. */
+    private final Map<TopicPartition, TopicPartition> partitions = new HashMap<>();
+
     private Map<Uuid, String> names;
 
     OffsetAdmin(Client client, AdminDriver<String> driver) {
@@ -50,6 +57,16 @@ public final class OffsetAdmin {
     /** The offsets of groups on some topics. */
     public AdminResults<String, SortedMap<TopicPartition, CommittedPosition>> committed(
             Collection<String> groups, Predicate<String> topics, PendingOffsets pending, long retryMs) {
+        return committed(groups, topics, topics, pending, retryMs);
+    }
+
+    /** @param awaited on other topics, a pending offset is left out at once, unless the old one is to be taken */
+    public AdminResults<String, SortedMap<TopicPartition, CommittedPosition>> committed(
+            Collection<String> groups,
+            Predicate<String> topics,
+            Predicate<String> awaited,
+            PendingOffsets pending,
+            long retryMs) {
         Map<String, Integer> tries = new HashMap<>();
         Map<String, SortedMap<TopicPartition, CommittedPosition>> seen = new HashMap<>();
         return driver.<SortedMap<TopicPartition, CommittedPosition>, OffsetFetchResponse>run(
@@ -63,7 +80,8 @@ public final class OffsetAdmin {
                         boolean leavesOut =
                                 pending == PendingOffsets.LEAVE_OUT && tries.merge(id, 1, Integer::sum) >= TRIES;
                         var offsets = seen.computeIfAbsent(id, first -> new TreeMap<>());
-                        results.put(id, read(group, topics, leavesOut, offsets), offsets);
+                        results.put(
+                                id, read(group, topics, topic -> leavesOut || !awaited.test(topic), offsets), offsets);
                     }
                 });
     }
@@ -78,7 +96,7 @@ public final class OffsetAdmin {
     private short read(
             OffsetFetchResponseGroup group,
             Predicate<String> topics,
-            boolean leavesOutPending,
+            Predicate<String> leavesOutPending,
             Map<TopicPartition, CommittedPosition> offsets) {
         short error = group.errorCode();
         for (var topic : group.topics()) {
@@ -88,11 +106,12 @@ public final class OffsetAdmin {
             }
             for (var one : topic.partitions()) {
                 if (one.errorCode() != ErrorCode.NONE.code()) {
-                    boolean isLeftOut = leavesOutPending && one.errorCode() == ErrorCode.UNSTABLE_OFFSET_COMMIT.code();
+                    boolean isLeftOut =
+                            leavesOutPending.test(name) && one.errorCode() == ErrorCode.UNSTABLE_OFFSET_COMMIT.code();
                     error = isLeftOut ? error : one.errorCode();
                 } else if (one.committedOffset() >= 0) {
                     offsets.put(
-                            new TopicPartition(name, one.partitionIndex()),
+                            partitions.computeIfAbsent(new TopicPartition(name, one.partitionIndex()), first -> first),
                             new CommittedPosition(one.committedOffset(), one.committedLeaderEpoch(), one.metadata()));
                 }
             }
@@ -119,6 +138,57 @@ public final class OffsetAdmin {
                 (asked, response, results) -> response.groups()
                         .forEach(group ->
                                 results.put(group.groupId(), group.errorCode(), ShareGroupOffsets.read(group))));
+    }
+
+    /**
+     * The start offsets of share groups; -1 where a group has subscribed, but has none yet. The error of a partition
+     * fails its group if the topic is needed.
+     */
+    public AdminResults<String, SortedMap<TopicPartition, CommittedPosition>> startOffsets(
+            Collection<String> groups, Predicate<String> needed) {
+        if (!groups.isEmpty() && !client.supports(ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS, 0)) {
+            var results = new AdminResults<String, SortedMap<TopicPartition, CommittedPosition>>();
+            groups.forEach(group -> results.failed().put(group, ErrorCode.UNSUPPORTED_VERSION));
+            return results;
+        }
+        return driver.<SortedMap<TopicPartition, CommittedPosition>, DescribeShareGroupOffsetsResponse>run(
+                groups,
+                CoordinatorRoutes.GROUPS_AT_ONCE,
+                RetryWindow.USUAL_MS,
+                ShareGroupOffsets::request,
+                (asked, response, results) -> response.groups().forEach(group -> {
+                    var starts = new TreeMap<TopicPartition, CommittedPosition>();
+                    ShareGroupOffsets.read(group)
+                            .forEach((partition, stored) -> starts.put(
+                                    partition,
+                                    stored.start() == null
+                                            ? CommittedPosition.NONE
+                                            : CommittedPosition.at(stored.start())));
+                    results.put(group.groupId(), ShareGroupOffsets.firstError(group, needed), starts);
+                }));
+    }
+
+    /**
+     * Like {@link #commit}, for the start offsets of share groups.
+     *
+     * @param mark empty, or what a commit of a mirror has as its member id
+     */
+    public Map<String, ErrorCode> alterStartOffsets(
+            Map<String, ? extends Map<TopicPartition, CommittedPosition>> offsets, String mark) {
+        var outcomes = driver.<ErrorCode, AlterShareGroupOffsetsResponse>run(
+                offsets.keySet(),
+                1,
+                RetryWindow.USUAL_MS,
+                one -> {
+                    var starts = offsets.get(one.get(0));
+                    var request = ShareGroupOffsets.alterRequest(one.get(0), starts.keySet(), each -> starts.get(each)
+                            .offset());
+                    return mark.isEmpty() ? request : MirrorCommits.marked(request, mark);
+                },
+                (one, response, results) ->
+                        results.put(one.get(0), ShareGroupOffsets.firstError(response), ErrorCode.NONE));
+        outcomes.found().putAll(outcomes.failed());
+        return outcomes.found();
     }
 
     /**

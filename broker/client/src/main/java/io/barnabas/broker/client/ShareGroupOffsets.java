@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -75,18 +77,43 @@ public final class ShareGroupOffsets {
 
     /** Lets a group without members start again at these offsets. It forgets which later records were finished. */
     public void alter(Map<TopicPartition, Long> offsets) {
-        var topics = PartitionRequests.byTopic(
-                offsets.keySet(),
-                each -> new AlterShareGroupOffsetsRequestPartition()
-                        .partitionIndex(each.partition())
-                        .startOffset(offsets.get(each)),
-                (name, parts) ->
-                        new AlterShareGroupOffsetsRequestTopic().topicName(name).partitions(parts));
-        AlterShareGroupOffsetsResponse response = client.askCoordinator(
-                group, new AlterShareGroupOffsetsRequest().groupId(group).topics(topics));
+        AlterShareGroupOffsetsResponse response =
+                client.askCoordinator(group, alterRequest(group, offsets.keySet(), offsets::get));
+
         Client.check(response.errorCode(), response.errorMessage());
         for (var topic : response.responses()) {
             topic.partitions().forEach(partition -> Client.check(partition.errorCode(), partition.errorMessage()));
         }
+    }
+
+    static AlterShareGroupOffsetsRequest alterRequest(
+            String group, Collection<TopicPartition> partitions, Function<TopicPartition, Long> start) {
+        var topics = PartitionRequests.byTopic(
+                partitions,
+                each -> new AlterShareGroupOffsetsRequestPartition()
+                        .partitionIndex(each.partition())
+                        .startOffset(start.apply(each)),
+                (name, parts) ->
+                        new AlterShareGroupOffsetsRequestTopic().topicName(name).partitions(parts));
+        return new AlterShareGroupOffsetsRequest().groupId(group).topics(topics);
+    }
+
+    static short firstError(AlterShareGroupOffsetsResponse response) {
+        return response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> partition.errorCode())
+                .filter(code -> code != ErrorCode.NONE.code())
+                .findFirst()
+                .orElse(response.errorCode());
+    }
+
+    static short firstError(DescribeShareGroupOffsetsResponseGroup answer, Predicate<String> topics) {
+        return answer.topics().stream()
+                .filter(topic -> topics.test(topic.topicName()))
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> partition.errorCode())
+                .filter(code -> code != ErrorCode.NONE.code())
+                .findFirst()
+                .orElse(answer.errorCode());
     }
 }

@@ -66,12 +66,16 @@ final class AlterShareGroupOffsetsHandler extends AbstractHandler<AlterShareGrou
                 allowed.topics().add(topic);
             }
         }
+        var copied = CopiedOffsets.of(request);
         var caller = GroupHandlers.caller(context);
         return coordinator
                 .askToWrite(
                         request.groupId(),
-                        (shard, now, pending) ->
-                                shard.protocol(ShareProtocol.class).alterOffsets(now, caller, allowed, pending),
+                        (shard, now, pending) -> copied == null
+                                        || copied.mayAlter(cluster.image().mirror(), allowed)
+                                ? shard.protocol(ShareProtocol.class).alterOffsets(now, caller, allowed, pending)
+                                : CopiedOffsets.outdated(
+                                        pending, failure(context, request, ErrorCode.ILLEGAL_GENERATION)),
                         error -> failure(context, request, error))
                 .thenApply(response -> {
                     if (response.errorCode() == ErrorCode.NONE.code()) {

@@ -1,13 +1,9 @@
 package io.barnabas.broker.handler.group;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.controlplane.Cluster;
-import io.barnabas.broker.coordinator.Decision;
-import io.barnabas.broker.coordinator.Pending;
-import io.barnabas.broker.coordinator.Reply;
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.request.AbstractHandler;
@@ -56,10 +52,11 @@ final class OffsetCommitHandler extends AbstractHandler<OffsetCommitRequest> {
         if (topics.accepted().isEmpty()) {
             return CompletableFuture.completedFuture(topics.refused());
         }
+        boolean onlyForward = CopiedOffsets.goesOnlyForward(request);
         var caller = GroupHandlers.caller(context);
         var valid = new OffsetCommitRequest()
                 .groupId(request.groupId())
-                .memberId(copied == null ? request.memberId() : "")
+                .memberId(copied == null && !onlyForward ? request.memberId() : "")
                 .generationIdOrMemberEpoch(request.generationIdOrMemberEpoch())
                 .retentionTimeMs(request.retentionTimeMs())
                 .groupInstanceId(request.groupInstanceId())
@@ -68,17 +65,15 @@ final class OffsetCommitHandler extends AbstractHandler<OffsetCommitRequest> {
                 .askToWrite(
                         request.groupId(),
                         // The turn may have passed while the commit waited for the shard.
-                        (shard, now, pending) -> copied == null
-                                        || copied.mayCommit(cluster.image().mirror(), valid)
+                        (shard, now, pending) -> (copied == null
+                                                || copied.mayCommit(
+                                                        cluster.image().mirror(), valid))
+                                        && !(onlyForward && CopiedOffsets.rewinds(shard, valid))
                                 ? shard.commitOffsets(now, caller, valid, pending)
-                                : outdated(valid, pending),
+                                : CopiedOffsets.outdated(
+                                        pending, GroupShard.refused(valid, ErrorCode.ILLEGAL_GENERATION)),
                         error -> GroupShard.refused(valid, error))
                 .thenApply(topics::withRefused);
-    }
-
-    private static Decision outdated(OffsetCommitRequest request, Pending pending) {
-        var reply = new Reply(pending, GroupShard.refused(request, ErrorCode.ILLEGAL_GENERATION));
-        return new Decision(List.of(), true, List.of(reply), List.of());
     }
 
     @Override

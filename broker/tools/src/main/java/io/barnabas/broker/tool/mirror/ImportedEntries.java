@@ -2,6 +2,7 @@ package io.barnabas.broker.tool.mirror;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,11 @@ public final class ImportedEntries {
         return hashes.isEmpty();
     }
 
+    /** Each version of a thing counts. */
+    public int size() {
+        return hashes.values().stream().mapToInt(Set::size).sum();
+    }
+
     /** The parts of an identity may be null. */
     public boolean contains(List<?> identity) {
         var hash = hash(identity);
@@ -75,6 +81,18 @@ public final class ImportedEntries {
         }
     }
 
+    /** The hashes of the versions of a thing. Equal versions of different things have equal hashes. */
+    public List<String> versions(List<?> identity) {
+        var hash = hash(identity);
+        var rest = hash.substring(NOTE_DIGITS);
+        return hashes
+                .getOrDefault(note(hash), Collections.emptySortedSet())
+                .subSet(rest, rest + Character.MAX_VALUE)
+                .stream()
+                .map(entry -> entry.substring(rest.length()))
+                .toList();
+    }
+
     private static String entry(String hash, List<?> version) {
         return hash.substring(NOTE_DIGITS) + hash(version).substring(0, VERSION_DIGITS);
     }
@@ -83,7 +101,8 @@ public final class ImportedEntries {
     public void retain(Stream<? extends List<?>> identities) {
         var kept = identities.map(ImportedEntries::hash).collect(Collectors.toSet());
         hashes.forEach((key, rests) -> {
-            if (rests.removeIf(rest -> !kept.contains(key.substring(prefix.length()) + rest))) {
+            if (rests.removeIf(rest -> !kept.contains(key.substring(prefix.length())
+                    + rest.substring(0, Math.min(rest.length(), 2 * HASH_BYTES - NOTE_DIGITS))))) {
                 changed.add(key);
             }
         });

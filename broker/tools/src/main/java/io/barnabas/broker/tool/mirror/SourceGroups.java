@@ -39,7 +39,10 @@ public final class SourceGroups {
 
     /** Without DESCRIBE on the cluster, brokers list only the groups that the user may describe. */
     public static boolean mayHideGroups(Client client) {
-        return ReportedOperations.onCluster(client).lacks(AclOperation.DESCRIBE);
+        var rights = ReportedOperations.onCluster(client);
+        return rights.areTold()
+                ? rights.lacks(AclOperation.DESCRIBE)
+                : client.groups().refusesUnknownGroups();
     }
 
     public static boolean hasMembers(ListedGroup group) {

@@ -93,12 +93,13 @@ class MirrorRightsIT extends OnMirrorPair {
         var consumer = join("foreign", "elsewhere");
         try (consumer) {
             hide(ResourceType.GROUP, "foreign");
-            var words = "may not describe these groups, so their offsets are not copied.*: foreign\\.";
+            var words = "may not describe the group foreign, so its offsets are not copied";
             assertEquals(0, target.shows("mirror sync", "foreign").code());
             assertEquals(3, target.committed("ours", "shared").offset());
             assertTrue(target.done("mirror verify --topics shared").contains("were not compared: foreign."));
             assertTrue(target.done(CUT_OVER + "shared").matches("(?s).*" + words + ".*"));
-            var moved = target.done(CUT_OVER + "shared --yes --json");
+            target.refuses(CUT_OVER + "shared --yes", words);
+            var moved = target.done(CUT_OVER + "shared --yes --json --accept uncopied-groups");
             assertTrue(moved.contains("\"refusedGroups\":[\"foreign\"]"), moved);
             assertEquals(1, target.committed("foreign", "shared").offset());
         }

@@ -1,8 +1,10 @@
 package io.barnabas.broker.tool.mirror.copy;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,187 +12,149 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.PendingOffsets;
-import io.barnabas.broker.tool.mirror.ImportedEntries;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.SourceGroups;
+import io.barnabas.broker.tool.mirror.groups.GroupPositions;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
 /**
- * One look at the offsets of the source's groups in both clusters. An offset here that is higher than the source's is
+ * One look at the positions of the source's groups in both clusters. One here that is higher than the source's is
  * either a copy from before a reset there, or progress that a consumer has made here. Notes tell them apart.
  */
 public final class GroupOffsetsSnapshot {
-    private final Client source;
+    private final Set<String> topics;
     private final PendingOffsets pending;
-    private final SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> theirs;
-    private final SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> ours = new TreeMap<>();
-    private final SortedMap<String, ListedGroup> groupsHere = new TreeMap<>();
-    private final SortedSet<String> refused;
+    private final GroupPositions theirs;
+    private final GroupPositions ours;
     private final MirrorState state;
-    private final ImportedEntries groups;
-    private final ImportedEntries copies;
+    private final Set<String> mirrored;
+    private final CopiedPositionNotes notes;
+    private final SortedSet<String> groups = new TreeSet<>();
+    private final Map<String, List<TopicPartition>> progress = new HashMap<>();
 
     /** Reads both clusters, and changes nothing. */
     public GroupOffsetsSnapshot(MirrorClusters migration, Set<String> topics, PendingOffsets pending) {
+        this.topics = new HashSet<>(topics);
         this.pending = pending;
-        source = migration.source();
-        var seen = SourceGroups.look(source, topics::contains, null, pending);
-        theirs = seen.offsets();
-        refused = seen.refused();
+        theirs = GroupPositions.ofAll(migration.source(), this.topics, pending);
+        ours = new GroupPositions(migration.target());
         // This comes after the offsets, so that the high watermarks are as new as they can be.
         state = migration.stateWithNotes();
-        groups = new ImportedEntries("groups", state.notes());
-        copies = new ImportedEntries("offsets", state.notes());
-        if (!theirs.isEmpty() || (seesAll() && !groups.isEmpty())) {
-            readOurs(migration.target(), topics);
-            confirm(topics);
-        }
-    }
-
-    /** Whether an offset that we have not seen at the source does not exist there. */
-    private boolean seesAll() {
-        return pending != PendingOffsets.LEAVE_OUT;
-    }
-
-    private void readOurs(Client target, Set<String> topics) {
-        groupsHere.putAll(target.groups().listComplete());
-        var known = groupsHere.keySet().stream()
-                .filter(group -> theirs.containsKey(group) || groups.contains(List.of(group)))
+        mirrored = state.topics().stream()
+                .filter(MirrorSync::isMirrored)
+                .map(MirrorTopic::name)
+                .collect(Collectors.toSet());
+        notes = new CopiedPositionNotes(state.notes());
+        var known = ours.listed().stream()
+                .filter(group -> theirs.reads(group, this.topics) || notes.knows(group))
                 .toList();
-        ours.putAll(SourceGroups.look(
-                        target,
-                        topics::contains,
-                        known,
-                        pending == PendingOffsets.WAIT ? pending : PendingOffsets.TAKE_OLD)
-                .offsets());
-    }
+        ours.read(known, theirs, this.topics, isLast() ? pending : PendingOffsets.TAKE_OLD);
 
-    /** Another sync may have copied newer offsets meanwhile, and only its coordinator knows that a group is gone. */
-    private void confirm(Set<String> topics) {
-        var doubted = ours.keySet().stream()
-                .filter(group -> here(group).keySet().stream().anyMatch(place -> isFurtherHere(group, place)))
+        // Another sync may have copied newer offsets meanwhile, and only its coordinator knows that a group is gone.
+        var doubted = known.stream()
+                .filter(group -> !furtherHere(group, ours.of(group).keySet()).isEmpty())
                 .toList();
-        if (!doubted.isEmpty()) {
-            var seen = SourceGroups.look(source, topics::contains, doubted, pending);
-            theirs.keySet().removeAll(Set.copyOf(doubted));
-            theirs.putAll(seen.offsets());
-            refused.addAll(seen.refused());
-            ours.keySet().removeAll(refused);
-        }
+        theirs.read(doubted, ours, this.topics, isLast() ? pending : PendingOffsets.TAKE_OLD);
+        doubted.forEach(
+                group -> progress.put(group, furtherHere(group, notes.unexplained(group, ours.of(group, mirrored)))));
+
+        groups.addAll(theirs.readersOf(this.topics));
+        groups.addAll(ours.readersOf(this.topics));
+        groups.removeAll(theirs.refused());
+        groups.removeAll(theirs.unsupported());
     }
 
-    private boolean isFurtherHere(String group, TopicPartition place) {
-        var there = there(group).get(place);
-        return there == null ? seesAll() : here(group).get(place).offset() > there.offset();
+    /** Only the look in the pause of a cut-over waits for transactions. */
+    boolean isLast() {
+        return pending == PendingOffsets.WAIT;
     }
 
-    /** The groups that have offsets at the source, or whose offsets an earlier sync copied here. */
+    /** Also on mirrored topics that are not chosen, because one note may stand for them all. */
+    private List<TopicPartition> furtherHere(String group, Collection<TopicPartition> places) {
+        var here = ours.of(group);
+        var there = theirs.of(group);
+        return places.stream()
+                .filter(place -> mirrored.contains(place.topic())
+                        && here.get(place).offset()
+                                > there.getOrDefault(place, CommittedPosition.NONE)
+                                        .offset())
+                .toList();
+    }
+
+    /** The groups that have positions at the source, or whose positions an earlier sync copied here. */
     public SortedSet<String> groups() {
-        var all = new TreeSet<>(theirs.keySet());
-        all.addAll(ours.keySet());
-        return all;
+        return groups;
     }
 
+    public GroupPositions theirs() {
+        return theirs;
+    }
+
+    public GroupPositions ours() {
+        return ours;
+    }
+
+    /** A copy, which the caller may change. */
     public SortedMap<TopicPartition, CommittedPosition> there(String group) {
-        return theirs.getOrDefault(group, Collections.emptySortedMap());
+        return theirs.of(group, topics);
     }
 
     public SortedMap<TopicPartition, CommittedPosition> here(String group) {
-        return ours.getOrDefault(group, Collections.emptySortedMap());
+        return ours.of(group, topics);
     }
 
-    MirrorState state() {
+    public boolean isShare(String group) {
+        return (theirs.lists(group) ? theirs : ours).isShare(group);
+    }
+
+    public MirrorState state() {
         return state;
-    }
-
-    boolean hasMembersHere(String group) {
-        return groupsHere.containsKey(group) && SourceGroups.hasMembers(groupsHere.get(group));
     }
 
     /** Where consumers of this cluster have taken a group further than it is at the source. */
     public List<TopicPartition> progressHere(String group) {
-        List<TopicPartition> places = new ArrayList<>();
-        byTopic(here(group)).forEach((topic, offsets) -> {
-            if (!copies.hasVersion(List.of(group, topic), version(offsets))) {
-                offsets.keySet().stream()
-                        .filter(place -> isFurtherHere(group, place))
-                        .forEach(places::add);
-            }
-        });
-        return places;
+        return progress.getOrDefault(group, List.of()).stream()
+                .filter(place -> topics.contains(place.topic()))
+                .toList();
     }
 
     /** A sentence about a group that has {@link #progressHere}. */
     public String describeProgress(String group) {
         var place = progressHere(group).get(0);
-        var there = there(group).get(place);
+        long there = theirs.offset(group, place);
         return "The group " + group + " has read further here than at the source: " + place + " is at "
-                + here(group).get(place).offset() + " here, and "
-                + (there == null ? "has no offset" : "at " + there.offset()) + " there.";
+                + ours.offset(group, place) + " here, and " + (there < 0 ? "has no offset" : "at " + there) + " there.";
     }
 
     /** Notes the offsets before and after these changes as copies. Call it before the commit, which may fail. */
     void remember(MirrorClusters migration, Map<String, SortedMap<TopicPartition, CommittedPosition>> changes) {
-        changes.keySet().forEach(group -> groups.add(List.of(group)));
-        for (var group : theirs.keySet()) {
-            var changed = new TreeMap<>(here(group));
-            changed.putAll(changes.getOrDefault(group, Collections.emptySortedMap()));
-            changed.values().removeIf(committed -> committed.offset() < 0);
-            var before = byTopic(here(group));
-            byTopic(changed).forEach((topic, after) -> {
-                var old = before.getOrDefault(topic, Collections.emptySortedMap());
-                if (copies.hasVersion(List.of(group, topic), version(old)) || isCovered(group, old.keySet())) {
-                    copies.setVersions(List.of(group, topic), List.of(version(old), version(after)));
-                }
-            });
+        // Share groups get the exact notes first: a start that a sync has chosen is further than the source's.
+        var all = new LinkedHashSet<String>();
+        var sorted = new TreeSet<>(changes.keySet());
+        sorted.addAll(ours.readersOf(mirrored));
+        sorted.stream().filter(this::isShare).forEach(all::add);
+        all.addAll(sorted);
+        for (var group : all) {
+            var before = ours.of(group, mirrored);
+            var after = new TreeMap<>(before);
+            after.putAll(changes.getOrDefault(group, Collections.emptySortedMap()));
+            var progressed = progress.getOrDefault(group, List.of()).stream()
+                    .map(TopicPartition::topic)
+                    .collect(Collectors.toSet());
+            if (theirs.lists(group) || before.values().stream().anyMatch(position -> position.offset() >= 0)) {
+                notes.keep(group, before, after, progressed, isLast() ? topics : Set.of());
+            }
         }
-        groups.save(migration);
-        copies.save(migration);
-    }
-
-    /** Whether the source is known to have come at least as far in all these partitions. */
-    private boolean isCovered(String group, Collection<TopicPartition> places) {
-        return places.stream().allMatch(place -> there(group).containsKey(place) && !isFurtherHere(group, place));
-    }
-
-    private static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> byTopic(
-            SortedMap<TopicPartition, CommittedPosition> offsets) {
-        SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> topics = new TreeMap<>();
-        offsets.forEach((place, committed) ->
-                topics.computeIfAbsent(place.topic(), name -> new TreeMap<>()).put(place, committed));
-        return topics;
-    }
-
-    private static List<String> version(SortedMap<TopicPartition, CommittedPosition> offsets) {
-        return offsets.entrySet().stream()
-                .map(entry ->
-                        entry.getKey().partition() + "=" + entry.getValue().offset())
-                .toList();
+        notes.save(migration);
     }
 
     /** The groups of the source that its user may not describe. Nobody knows which topics they read. */
     public List<String> refused() {
-        return List.copyOf(refused);
-    }
-
-    /** Sentences about the groups that this look may have missed. It asks the source. */
-    public List<String> blindSpots() {
-        List<String> sentences = new ArrayList<>();
-        if (!refused.isEmpty()) {
-            sentences.add("The source's user may not describe these groups, so their offsets are not copied, and a"
-                    + " cut-over does not wait for their members: " + SyncPhrases.some(refused) + ".");
-        }
-        if (SourceGroups.mayHideGroups(source)) {
-            sentences.add(
-                    "The source's user lacks the permission DESCRIBE on the cluster, so the groups that it may not"
-                            + " describe are left out unnoticed.");
-        }
-        return sentences;
+        return List.copyOf(theirs.refused());
     }
 }

@@ -1,7 +1,6 @@
 package io.barnabas.broker.tool.mirror.copy;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,27 +98,13 @@ public final class MirrorSync {
         step("Configs", report, () -> new ConfigSync(migration, report).run(copies, settings.topicDefaults()));
         step("Group offsets", report, () -> {
             var state = report.hasChanged() ? awaitBrokers(migration) : migration.state();
-            new OffsetSync(migration, report, state.turn()).run(copying(state, choice::matches), false);
+            new OffsetSync(migration, report, state.turn()).run(copying(state, choice::matches));
             if (report.problems().isEmpty()
                     && originals.withoutCopy(before, TopicChoice.ALL).equals(wanted)
                     && state.topics().stream().map(MirrorTopic::name).allMatch(choice::matches)) {
                 LastSync.record(migration, report.heldBack().size());
             }
         });
-        return report;
-    }
-
-    /**
-     * Copies only the offsets of groups, on those of the topics that are still being copied.
-     *
-     * @param turn read before this call
-     * @param alsoUnchanged for the last sync, when the source is quiet: it waits for open transactions, commits all
-     *     offsets again, and takes back those that the source has deleted
-     */
-    public SyncReport groupOffsets(Collection<String> topics, long turn, boolean alsoUnchanged) {
-        var report = new SyncReport();
-        var copies = copying(MirrorClusters.existing(migration.state()), Set.copyOf(topics)::contains);
-        new OffsetSync(migration, report, turn).run(copies, alsoUnchanged);
         return report;
     }
 

@@ -8,11 +8,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.PendingOffsets;
+import io.barnabas.broker.tool.mirror.ImportedEntries;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
@@ -22,68 +26,82 @@ import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorCommits;
 
-/** Copies the committed offsets of groups once. */
-final class OffsetSync {
-    /** Clients take this for "no offset". Unlike OffsetDelete, a commit is refused if its turn has passed. */
-    private static final CommittedPosition NONE = new CommittedPosition(-1, -1, "");
+/** Copies the configs and positions of groups once. */
+public final class OffsetSync {
+    private static final int MOST_SENTENCES = 100;
 
     private final MirrorClusters migration;
     private final SyncReport report;
     private final long turn;
     private final SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> changes = new TreeMap<>();
 
-    /** The turn must have been read before this is called, so that no older offsets go out under a newer one. */
-    OffsetSync(MirrorClusters migration, SyncReport report, long turn) {
+    /** The turn must have been read before the plan, so that no older offsets go out under a newer one. */
+    public OffsetSync(MirrorClusters migration, SyncReport report, long turn) {
         this.migration = migration;
         this.report = report;
         this.turn = turn;
     }
 
-    /**
-     * Copies the offsets on some topics.
-     *
-     * @param isLast whether the source is quiet. Then it waits for open transactions, commits also what is unchanged,
-     *     so that it does not expire early, and takes back copies of offsets that the source no longer has
-     */
-    void run(List<MirrorTopic> copies, boolean isLast) {
+    /** Copies what has changed, while applications run. */
+    void run(List<MirrorTopic> copies) {
         if (copies.isEmpty()) {
             return;
         }
         var names = copies.stream().map(MirrorTopic::name).collect(Collectors.toCollection(TreeSet::new));
-        var offsets =
-                new GroupOffsetsSnapshot(migration, names, isLast ? PendingOffsets.WAIT : PendingOffsets.LEAVE_OUT);
-        if (!isLast) {
-            report.warnings().addAll(offsets.blindSpots());
+        var plan = new GroupCopyPlan(migration, names, PendingOffsets.LEAVE_OUT);
+        carryOut(plan, copies, group -> false);
+        var findings = Stream.concat(plan.offsets().theirs().blindSpots().stream(), plan.configs().findings().stream());
+        Stream.concat(findings.map(MigrationFinding::sentence), plan.configs().warnings().stream())
+                .limit(MOST_SENTENCES)
+                .forEach(report.warnings()::add);
+    }
+
+    /**
+     * Changes this cluster.
+     *
+     * @param isRenewed the groups that also get the positions that they have already
+     * @return the positions that the coordinators have confirmed
+     */
+    public SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> carryOut(
+            GroupCopyPlan plan, List<MirrorTopic> copies, Predicate<String> isRenewed) {
+        var offsets = plan.offsets();
+        // Brokers do not check the turn of configs.
+        if (plan.configs().changes().isEmpty() || isCurrent(copies)) {
+            report.count(Copied.CONFIGS, plan.configs().apply());
         }
-        offsets.groups().forEach(group -> plan(group, offsets, isLast));
+        offsets.groups().forEach(group -> choose(group, plan, isRenewed.test(group)));
         if (!changes.isEmpty()) {
             keepToOriginals(migration.source(), copies, offsets.state());
-            offsets.groups().stream().filter(offsets::hasMembersHere).forEach(this::holdBackActive);
+            offsets.groups().stream().filter(offsets.ours()::hasMembers).forEach(this::holdBackActive);
             holdBackAhead(offsets.state());
         }
         offsets.remember(migration, changes);
-        commit();
+        commit(plan);
+        return changes;
     }
 
-    private void plan(String group, GroupOffsetsSnapshot offsets, boolean isLast) {
-        var here = offsets.here(group);
-        var wanted = new TreeMap<>(offsets.there(group));
-        if (isLast) {
-            // A group that was deleted at the source must begin anew here too.
-            here.keySet().forEach(place -> wanted.putIfAbsent(place, NONE));
-        } else {
-            wanted.entrySet().removeIf(offset -> offset.getValue().equals(here.get(offset.getKey())));
-        }
-        var progress = offsets.progressHere(group);
-        if (!progress.isEmpty()) {
-            progress.forEach(wanted::remove);
+    private boolean isCurrent(List<MirrorTopic> copies) {
+        var now = migration.state();
+        return now.turn() == turn && copies.stream().anyMatch(copy -> MirrorSync.isStillCopying(now, copy));
+    }
+
+    private void choose(String group, GroupCopyPlan plan, boolean isRenewed) {
+        var offsets = plan.offsets();
+        if (!offsets.progressHere(group).isEmpty()) {
             report.holdBack(
                     group,
                     offsets.describeProgress(group) + " No sync rewinds it. Give consumers that try the copy another"
                             + " group id.");
         }
+        var wanted = isRenewed ? plan.wanted(group) : plan.missing(group);
+        if (!offsets.isLast() && offsets.theirs().lists(group)) {
+            // The topic may just have been deleted at the source, and then ours are the only offsets that are left.
+            wanted.keySet().retainAll(offsets.theirs().of(group).keySet());
+        }
         if (!wanted.isEmpty()) {
-            changes.put(group, wanted);
+            plan.hindrance(group)
+                    .ifPresentOrElse(
+                            finding -> report.holdBack(group, finding.sentence()), () -> changes.put(group, wanted));
         }
     }
 
@@ -139,13 +157,15 @@ final class OffsetSync {
                 .orElse(-1L);
     }
 
-    private void commit() {
+    private void commit(GroupCopyPlan plan) {
         Map<ErrorCode, List<String>> failed = new EnumMap<>(ErrorCode.class);
-        var offsets = migration.target().groups().offsets();
-        offsets.commit(changes, MirrorCommits.memberId(turn)).forEach((group, error) -> {
+        var outcomes = plan.offsets().ours().write(changes, plan.offsets()::isShare, MirrorCommits.memberId(turn));
+        changes.keySet().removeIf(group -> outcomes.get(group) != ErrorCode.NONE);
+        outcomes.forEach((group, error) -> {
             switch (error) {
                 case NONE -> report.count(Copied.OFFSETS, changes.get(group).size());
-                case UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS -> report.holdBack(group, hasMembers(group));
+                case UNKNOWN_MEMBER_ID, NON_EMPTY_GROUP, REBALANCE_IN_PROGRESS ->
+                    report.holdBack(group, hasMembers(group));
                 case ILLEGAL_GENERATION ->
                     report.holdBack(
                             group,
@@ -157,8 +177,16 @@ final class OffsetSync {
         });
         failed.forEach((error, groups) -> report.problems()
                 .add("The offsets of " + SyncPhrases.some(groups) + " are not copied: " + error.message()
-                        + (error == ErrorCode.COORDINATOR_NOT_AVAILABLE
-                                ? " Groups need as many brokers as offsets.topic.replication.factor says."
+                        + (error == ErrorCode.INVALID_COMMIT_OFFSET_SIZE
+                                ? " Delete groups, or raise the heap of our brokers."
                                 : "")));
+        noteLackOfRoom(plan.withoutRoom(), failed.getOrDefault(ErrorCode.INVALID_COMMIT_OFFSET_SIZE, List.of()));
+    }
+
+    private void noteLackOfRoom(ImportedEntries noted, List<String> groups) {
+        var some = groups.stream().limit(MOST_SENTENCES).map(List::of).toList();
+        noted.retain(some.stream());
+        some.forEach(noted::add);
+        noted.save(migration);
     }
 }

@@ -41,6 +41,9 @@ final class ForcedCutOver {
         }
         topics.requireKnownEverywhere();
         requireStill(topics);
+        if (action == MirrorAction.MOVE) {
+            GroupHandover.noteForced(migration, topics);
+        }
         for (var portion : AlterMirrorCalls.portions(topics)) {
             migration.alter(AlterMirrorCalls.atLogEnds(action, portion)
                     .turn(topics.state().turn())

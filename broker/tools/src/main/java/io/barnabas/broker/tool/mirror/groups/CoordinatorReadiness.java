@@ -1,0 +1,68 @@
+package io.barnabas.broker.tool.mirror.groups;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.protocol.ErrorCode;
+
+/** Tells whether a cluster can store positions, without making it create an internal topic. */
+public final class CoordinatorReadiness {
+    private final Client client;
+    private final Map<String, Optional<String>> topicTroubles = new HashMap<>();
+    private Map<String, String> configs;
+    private Boolean hasShareGroups;
+
+    public CoordinatorReadiness(Client client) {
+        this.client = client;
+    }
+
+    /** A sentence that says why the cluster has no coordinator for this kind of group. */
+    public Optional<String> trouble(boolean isShare) {
+        var trouble = ofTopic("__consumer_offsets", "offsets.topic.replication.factor");
+        if (trouble.isPresent() || !isShare) {
+            return trouble;
+        }
+        return hasShareGroups()
+                ? ofTopic("__share_group_state", "share.coordinator.state.topic.replication.factor")
+                : Optional.of(
+                        "Share groups are off or unknown in the cluster that is to get it. See its feature share.version.");
+    }
+
+    private boolean hasShareGroups() {
+        if (hasShareGroups == null) {
+            hasShareGroups = client.groups().servesShareOffsets();
+        }
+        return hasShareGroups;
+    }
+
+    private Optional<String> ofTopic(String name, String factorKey) {
+        return topicTroubles.computeIfAbsent(name, any -> {
+            var metadata = client.metadata(List.of(name));
+            boolean isMissing = metadata.topics().stream()
+                    .anyMatch(topic -> topic.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+            return isMissing && number(factorKey, 0) > metadata.brokers().size()
+                    ? Optional.of("Groups need as many brokers as " + factorKey + " says. Start more, or lower it.")
+                    : Optional.empty();
+        });
+    }
+
+    public boolean takesMetadata(CommittedPosition position) {
+        return position.metadata().isEmpty()
+                || position.metadata().length() <= number("offset.metadata.max.bytes", Integer.MAX_VALUE);
+    }
+
+    private int number(String key, int ifNotTold) {
+        if (configs == null) {
+            configs = GroupConfigListing.ofBroker(client);
+        }
+        try {
+            return Integer.parseInt(configs.getOrDefault(key, ""));
+        } catch (NumberFormatException e) {
+            return ifNotTold;
+        }
+    }
+}
