@@ -134,7 +134,9 @@ final class MirrorProgressReader {
                 "skipped",
                 progress.skippedRecords(),
                 "late",
-                progress.lateRecords());
+                progress.lateRecords(),
+                "unsure",
+                partitions.stream().anyMatch(led -> led.unsureTransaction() >= 0));
     }
 
     private static Long orNull(OptionalLong value) {

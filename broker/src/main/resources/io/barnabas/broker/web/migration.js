@@ -18,6 +18,7 @@ import {Table} from './table.js';
  * @property {?number} lagMs
  * @property {number} skipped
  * @property {number} late
+ * @property {boolean} unsure whether the end of a transaction may be missing
  */
 
 /**
@@ -86,16 +87,24 @@ function remarks(copy) {
     copy.reason,
     copy.unanswered ? `No leader answers for ${counted(copy.unanswered, 'partition')}.` : null,
     copy.skipped ? `The source deleted ${counted(copy.skipped, 'record')} before the copy got there.` : null,
+    copy.unsure ? 'The copy may commit records that the source has aborted. Copy it anew.' : null,
     copy.forced ? 'The cut-over was forced.' : null,
     copy.fenced ? 'The source refuses producers.' : null,
   ].filter(Boolean).join(' ');
+}
+
+/** The states of the topics that refuse producers because of the migration, by name. */
+export async function readOnlyTopics() {
+  /** @type {Migration} */
+  const {topics = []} = await ask('migration');
+  return new Map(topics.filter(copy => copy.state !== 'moved' && copy.state !== 'detached').map(copy => [copy.name, copy.state]));
 }
 
 /** The move of another cluster to this one. It is hidden while there is none. */
 export function migration() {
   /** @type {Column[]} */
   const columns = [
-    {title: 'Topic', value: copy => copy.name, show: copy => element('a', {href: link(['topics', copy.name])}, copy.name)},
+    {title: 'Topic', value: copy => copy.name, show: copy => element('a.name', {href: link(['topics', copy.name])}, copy.name)},
     {title: 'State', value: copy => copy.state, show: copy => badge(copy.state, KINDS[copy.state])},
     {title: 'Lag', value: copy => copy.lag ?? -1, show: copy => count(copy.lag), number: true},
     {title: 'Behind by', value: copy => copy.lagMs ?? -1, show: copy => duration(copy.lagMs), number: true},

@@ -1,5 +1,6 @@
 import {badge, checkbox, element, emptyState, fill} from './elements.js';
 import {byteRate, bytes, count, counted, rate} from './format.js';
+import {readOnlyTopics} from './migration.js';
 import {link, place, remember} from './place.js';
 import {RecordList} from './record-list.js';
 import {ask} from './server.js';
@@ -9,7 +10,8 @@ import {groups, rates} from './traffic.js';
 
 function state(topic) {
   return topic.leaderless ? badge(`${topic.leaderless} without leader`, 'bad')
-    : topic.underReplicated ? badge(`${topic.underReplicated} not in sync`, 'warning') : badge('in sync', 'good');
+    : topic.underReplicated ? badge(`${topic.underReplicated} not in sync`, 'warning')
+      : topic.readOnly ? badge(`read-only: ${topic.readOnly}`, 'warning') : badge('in sync', 'good');
 }
 
 /** All topics. */
@@ -26,7 +28,7 @@ export function topicList() {
     {title: 'Records in', value: topic => rates?.get(topic.name)?.records ?? 0, show: topic => rate(known(topic, 'records')), number: true},
     {title: 'Written', value: topic => rates?.get(topic.name)?.bytesIn ?? 0, show: topic => byteRate(known(topic, 'bytesIn')), number: true},
     {title: 'Read', value: topic => rates?.get(topic.name)?.bytesOut ?? 0, show: topic => byteRate(known(topic, 'bytesOut')), number: true},
-    {title: 'State', value: topic => -topic.leaderless * 1e6 - topic.underReplicated, show: state},
+    {title: 'State', value: topic => -topic.leaderless * 1e6 - topic.underReplicated - (topic.readOnly ? 0.5 : 0), show: state},
   ], {
     label: 'Topics',
     sort: 'Topic',
@@ -44,7 +46,9 @@ export function topicList() {
     element: element('div', {}, element('h1', {}, 'Topics'), table.element),
     everyMs: 5_000,
     async refresh() {
-      all = (await ask('topics')).topics;
+      const {topics} = await ask('topics');
+      const readOnly = await readOnlyTopics();
+      all = topics.map(topic => ({...topic, readOnly: readOnly.get(topic.name)}));
       show();
     },
     measured: show,

@@ -27,12 +27,17 @@ final class Receipts {
 
     /** Creates a topic at the source and copies it. The group has come further since the last sync. */
     static Receipts ofCopied(TwoClusters clusters, String topic) throws Exception {
-        var receipts = new Receipts(topic);
-        clusters.source().createTopic(topic, PARTITIONS, Map.of());
-        receipts.writeAndCommit(clusters.source());
+        var receipts = ofNew(clusters.source(), topic);
         clusters.succeed("mirror start --yes --topics " + topic);
         receipts.writeAndCommit(clusters.source());
         clusters.awaitCopy(topic);
+        return receipts;
+    }
+
+    static Receipts ofNew(Side side, String topic) throws Exception {
+        var receipts = new Receipts(topic);
+        side.createTopic(topic, PARTITIONS, Map.of());
+        receipts.writeAndCommit(side);
         return receipts;
     }
 

@@ -46,6 +46,7 @@ public final class Client implements AutoCloseable {
     /** A client waits this much longer than the timeout in a request, to get the broker's own answer to it. */
     static final int RESPONSE_MARGIN_MS = 10_000;
 
+    private static final int METADATA_WITH_RIGHTS = 8;
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
 
@@ -305,9 +306,10 @@ public final class Client implements AutoCloseable {
         return metadata(topics, false);
     }
 
-    /** Like {@link #metadata(List)}, with the operations that the user may perform on each topic. */
+    /** Like {@link #metadata(List)}, with the operations that the user may perform on each topic, if the cluster tells them. */
     public MetadataResponse metadataWithRights(List<String> topics) {
-        return readMetadata(metadataRequest(topics, false).includeTopicAuthorizedOperations(true));
+        return readMetadata(metadataRequest(topics, false)
+                .includeTopicAuthorizedOperations(supports(ApiKey.METADATA, METADATA_WITH_RIGHTS)));
     }
 
     private MetadataResponse readMetadata(MetadataRequest request) {

@@ -111,6 +111,10 @@ public final class PartitionAdmin {
                 RetryWindow.USUAL_MS,
                 some -> boundsRequest(some, bound),
                 PartitionAdmin::readBounds);
+        if (bound == LogBound.LOG_END && !bounds.failed().values().stream().allMatch(ErrorCategories::isTemporary)) {
+            // Other products may serve only consumers. Any other refusal comes again.
+            return bounds(names, LogBound.HIGH_WATERMARK);
+        }
         return bounds.orThrow("The offsets of");
     }
 

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.text.Table;
 
@@ -45,6 +46,7 @@ public final class AssessmentReport {
     }
 
     private static final int NAMES_SHOWN = 12;
+    private static final int NAME_END_CHARS = 28;
     private static final int TOPICS_SHOWN = 20;
     private static final String[] COLUMNS = {
         "topic", "partitions", "replicas", "policy", "offsets", "size", "offsetsPerSecond", "bytesPerSecond"
@@ -101,7 +103,7 @@ public final class AssessmentReport {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("canMove", !hasObstacles());
         json.putAll(figures);
-        json.put("topics", table(topics.size()).maps());
+        json.put("topics", table(topics.stream()).maps());
         items.forEach((section, list) ->
                 json.put(section.key, list.stream().map(Item::json).toList()));
         return json;
@@ -110,7 +112,8 @@ public final class AssessmentReport {
     public List<String> lines() {
         var lines = new ArrayList<String>();
         if (!topics.isEmpty()) {
-            lines.addAll(table(TOPICS_SHOWN).lines());
+            lines.addAll(table(topics.stream().limit(TOPICS_SHOWN).map(AssessmentReport::withShortName))
+                    .lines());
             if (topics.size() > TOPICS_SHOWN) {
                 lines.add("and " + count(topics.size() - TOPICS_SHOWN, "smaller topic") + "; --json has all");
             }
@@ -136,9 +139,19 @@ public final class AssessmentReport {
                 : "Found nothing that prevents a move.";
     }
 
-    private Table table(int rows) {
+    private static Table table(Stream<Object[]> rows) {
         var table = new Table(COLUMNS);
-        topics.stream().limit(rows).forEach(table::row);
+        rows.forEach(table::row);
         return table;
+    }
+
+    /** One long name would widen all rows. Similar names often differ at their ends, so the middle goes. */
+    private static Object[] withShortName(Object[] row) {
+        var name = row[0].toString();
+        var shown = row.clone();
+        if (name.length() > 2 * NAME_END_CHARS + "...".length()) {
+            shown[0] = name.substring(0, NAME_END_CHARS) + "..." + name.substring(name.length() - NAME_END_CHARS);
+        }
+        return shown;
     }
 }

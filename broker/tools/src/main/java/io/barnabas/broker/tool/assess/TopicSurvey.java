@@ -86,7 +86,8 @@ final class TopicSurvey {
     }
 
     boolean isTiered(String topic) {
-        return config(topic, "remote.storage.enable").filter("true"::equals).isPresent();
+        return configs.getOrDefault(topic, Map.of()).entrySet().stream()
+                .anyMatch(config -> TopicConfigTranslator.meansTiered(config.getKey(), config.getValue()));
     }
 
     private Optional<String> config(String topic, String key) {

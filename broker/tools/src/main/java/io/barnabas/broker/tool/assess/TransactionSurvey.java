@@ -66,7 +66,7 @@ final class TransactionSurvey {
     private Set<Long> askCoordinators() {
         Set<Long> underWay = new HashSet<>();
         if (!source.supports(ApiKey.LIST_TRANSACTIONS, 0)) {
-            report.add(Section.UNSEEN, "The transactional ids, which Kafka lists only since 3.0.");
+            report.add(Section.UNSEEN, "The transactional ids, which this source does not list. Kafka does since 3.0.");
             return underWay;
         }
         Set<String> ids = new TreeSet<>();

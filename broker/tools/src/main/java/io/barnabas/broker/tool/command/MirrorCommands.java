@@ -52,7 +52,7 @@ final class MirrorCommands {
             new Command(
                     "mirror recopy",
                     "TOPIC...",
-                    "Deletes the copies of topics that have not moved, and copies them anew.",
+                    "Deletes the copies of topics that have not moved, and copies them anew. TOPIC may be a pattern, such as 'logs-.*'.",
                     parser -> {
                         MirrorCall.declare(parser);
                         MirrorCall.declareYes(parser);
@@ -185,8 +185,11 @@ final class MirrorCommands {
 
     private static void recopy(Call call) {
         try (var mirror = MirrorCall.open(call)) {
-            new RecopyCommand(mirror.migration())
-                    .run(call.words(), FromOffsets.parse(call.values(FROM_OFFSET)), mirror.isConfirmed());
+            var command = new RecopyCommand(mirror.migration());
+            command.run(
+                    new TopicWords(call.words()).among(command::candidates, false),
+                    FromOffsets.parse(call.values(FROM_OFFSET)),
+                    mirror.isConfirmed());
         }
     }
 

@@ -62,8 +62,12 @@ final class TopicCommands {
             new Command(
                     "topic delete",
                     "TOPIC...",
-                    "Deletes topics with all their records.",
-                    parser -> parser.accepts(IF_EXISTS, "ignores topics that do not exist"),
+                    "Deletes topics with all their records. TOPIC may be a pattern, such as 'logs-.*'.",
+                    parser -> {
+                        parser.accepts(IF_EXISTS, "ignores topics that do not exist");
+                        parser.accepts(
+                                "yes", "deletes what a pattern matches; without this, the command only lists it");
+                    },
                     TopicCommands::delete),
             RestoreCommands.STRAYS,
             RestoreCommands.RESTORE);
@@ -203,7 +207,7 @@ final class TopicCommands {
         int partitions = call.number(PARTITIONS).orElse(TopicAdmin.DEFAULT);
         int replicas = call.number(REPLICAS).orElse(TopicAdmin.DEFAULT);
         var admin = new TopicAdmin(call.client());
-        forEachTopic(call, "created", name -> {
+        forEachTopic(call.words(), "created", name -> {
             try {
                 int created = admin.create(name, partitions, replicas, List.of(), configs)
                         .numPartitions();
@@ -259,8 +263,7 @@ final class TopicCommands {
     }
 
     /** Stops at the first topic that fails, and names those behind it. */
-    private static void forEachTopic(Call call, String done, Consumer<String> action) {
-        var names = call.words();
+    private static void forEachTopic(List<String> names, String done, Consumer<String> action) {
         for (int i = 0; i < names.size(); i++) {
             try {
                 action.accept(names.get(i));
@@ -275,7 +278,17 @@ final class TopicCommands {
 
     private static void delete(Call call) {
         var admin = new TopicAdmin(call.client());
-        forEachTopic(call, "deleted", name -> {
+        var words = new TopicWords(call.words());
+        var names = words.among(
+                () -> call.client().metadata(null).topics().stream()
+                        .filter(topic -> !topic.isInternal())
+                        .map(topic -> topic.name()),
+                call.has(IF_EXISTS));
+        if (words.hasPattern() && !names.isEmpty() && !call.has("yes")) {
+            names.forEach(name -> call.out().println("Would delete topic " + name + "."));
+            throw new ApiException(ErrorCode.POLICY_VIOLATION, "Nothing was deleted. A pattern needs --yes.");
+        }
+        forEachTopic(names, "deleted", name -> {
             try {
                 admin.delete(name);
                 call.out().println("Deleted topic " + name + ".");

@@ -15,6 +15,7 @@ import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.ErrorCategories;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.client.PartitionAdmin;
+import io.barnabas.broker.tool.mirror.copy.TopicConfigTranslator;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -215,7 +216,7 @@ public final class StoredBatchReader {
     /** A broker also answers with nothing, for any length of time, while it waits for remote storage. */
     private boolean isTiered(String topic) {
         return client.configs().ofTopics(List.of(topic)).get(topic).configs().stream()
-                .anyMatch(config -> config.name().equals("remote.storage.enable") && "true".equals(config.value()));
+                .anyMatch(config -> TopicConfigTranslator.meansTiered(config.name(), config.value()));
     }
 
     private static FetchedRange parse(TopicPartition place, long offset, PartitionData data, long end) {

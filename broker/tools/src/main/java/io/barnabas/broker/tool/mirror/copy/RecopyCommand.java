@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.LogBound;
@@ -29,6 +30,11 @@ public final class RecopyCommand {
 
     public RecopyCommand(MirrorClusters migration) {
         this.migration = migration;
+    }
+
+    /** What a pattern may match. A topic that was deleted here comes back only by its name. */
+    public Stream<String> candidates() {
+        return MirrorClusters.existing(migration.state()).topics().stream().map(MirrorTopic::name);
     }
 
     public void run(List<String> names, boolean confirmed) {

@@ -28,6 +28,7 @@ public final class SourceTopicListing {
     private static final Pattern OF_A_SERVICE = Pattern.compile(String.join(
             "|",
             "__amazon_msk_canary.*",
+            "__?redpanda[._].*",
             "_confluent-(telemetry-)?metrics",
             "_confluent_balancer_.*",
             "__(Kafka)?CruiseControl.*",

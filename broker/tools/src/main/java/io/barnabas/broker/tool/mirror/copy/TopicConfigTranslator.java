@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +27,9 @@ public final class TopicConfigTranslator {
     private static final List<String> TIMESTAMP_LIMITS =
             List.of("message.timestamp.before.max.ms", "message.timestamp.after.max.ms");
     private static final String NO_LIMIT = Long.toString(Long.MAX_VALUE);
+    /** Stands for "never" where the value is added to a time. */
+    private static final String CENTURY_MS = Long.toString(TimeUnit.DAYS.toMillis(36_500));
+
     private static final Set<String> REMOVED = Set.of("message.format.version", "message.downconversion.enable");
 
     private final Map<String, String> defaults;
@@ -53,6 +57,11 @@ public final class TopicConfigTranslator {
         var translator = new TopicConfigTranslator(defaults);
         Map<String, DescribeConfigsResourceResult> byName = new TreeMap<>();
         source.forEach(config -> byName.put(config.name(), config));
+        // Beside Redpanda's write.caching, this key has another meaning. Its default would make each log here flush
+        // often.
+        if (byName.containsKey("write.caching")) {
+            byName.computeIfPresent("flush.ms", (key, config) -> isSetByTopic(config) ? config : null);
+        }
         var oldLimit = byName.remove(OLD_TIMESTAMP_LIMIT);
         if (oldLimit != null && oldLimit.value() != null) {
             translator.splitTimestampLimit(oldLimit, byName);
@@ -85,6 +94,11 @@ public final class TopicConfigTranslator {
             trusted.keySet().removeAll(Set.of("delete.retention.ms", "min.compaction.lag.ms"));
         }
         return translate(source, trusted);
+    }
+
+    /** Whether this config says that the source reads old records from remote storage. */
+    public static boolean meansTiered(String key, String value) {
+        return (key.equals("remote.storage.enable") || key.equals("redpanda.remote.read")) && "true".equals(value);
     }
 
     static boolean isSetByTopic(DescribeConfigsResourceResult config) {
@@ -125,7 +139,8 @@ public final class TopicConfigTranslator {
     static Optional<String> whyNot(String key) {
         if (key.endsWith(".replication.throttled.replicas")) {
             return Optional.of("it names brokers of the source");
-        } else if (key.startsWith("remote.") || key.startsWith("local.")) {
+        } else if (Stream.of("remote.", "local.", "redpanda.remote.", "retention.local.")
+                .anyMatch(key::startsWith)) {
             return Optional.of("there is no remote storage here, so all records are on the brokers' disks");
         } else if (REMOVED.contains(key)) {
             return Optional.of("Apache Kafka 4.0 has removed it");
@@ -133,7 +148,7 @@ public final class TopicConfigTranslator {
         return ConfigTable.TOPIC.contains(key) ? Optional.empty() : Optional.of("it is unknown here");
     }
 
-    /** Old releases allow values that new ones refuse. */
+    /** Old releases and other products allow values that Kafka refuses today. */
     private static String adapt(String key, String text) {
         if (text == null) {
             return null;
@@ -141,6 +156,14 @@ public final class TopicConfigTranslator {
             return Long.toString(SMALLEST_SEGMENT);
         } else if (key.equals(RETENTION_MS) && text.matches("-[1-9]\\d*")) {
             return "-1";
+        } else if (key.equals(SEGMENT_BYTES) && text.matches("\\d{10,18}")) {
+            return Long.toString(Math.min(Integer.MAX_VALUE, Long.parseLong(text)));
+        } else if (key.equals("delete.retention.ms") && text.equals("-1")) {
+            return CENTURY_MS;
+        } else if (key.equals("compression.type") && text.equals("none")) {
+            return "uncompressed";
+        } else if (key.equals(CLEANUP_POLICY) && text.equals("none")) {
+            return "";
         } else if (key.equals(CLEANUP_POLICY)) {
             return Stream.of(text.strip().split("\\s*,\\s*")).distinct().collect(Collectors.joining(","));
         }

@@ -100,6 +100,22 @@ class TranslatedConfigsTest {
                 TopicConfigTranslator.translate(List.of(), DEFAULTS).configs());
     }
 
+    @Test
+    void theValuesOfAnotherProductKeepTheirMeaning() {
+        assertEquals(
+                "cleanup.policy= compression.type=uncompressed delete.retention.ms=3153600000000 segment.bytes=2147483647",
+                differences(
+                        described(
+                                "cleanup.policy=none",
+                                "compression.type=none",
+                                "delete.retention.ms~-1",
+                                "segment.bytes=4294967296",
+                                "write.caching~false",
+                                "flush.ms~100",
+                                "redpanda.remote.read=true"),
+                        copy()));
+    }
+
     private static String differences(
             List<DescribeConfigsResourceResult> theirs, List<DescribeConfigsResourceResult> ours) {
         return ConfigSync.differences(theirs, ours, DEFAULTS).entrySet().stream()
