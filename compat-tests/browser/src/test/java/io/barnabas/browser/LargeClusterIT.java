@@ -48,7 +48,7 @@ class LargeClusterIT {
                         cluster.page(1) + "#/",
                         "with 5,000 partitions",
                         Set.of("cluster", "topics", "migration"));
-                check(browser, cluster.page(1) + "#/topics", "topic-10", Set.of("topics"));
+                check(browser, cluster.page(1) + "#/topics", "topic-10", Set.of("topics", "migration"));
                 check(browser, cluster.page(1) + "#/groups", "group-10", Set.of("groups"));
             }
         }

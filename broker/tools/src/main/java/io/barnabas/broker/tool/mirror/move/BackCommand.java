@@ -14,6 +14,7 @@ import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.groups.GroupWriteBack;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
@@ -101,6 +102,7 @@ public final class BackCommand {
         var findings = new ArrayList<>(rules.obstacles());
         if (!topics.isEmpty()) {
             BackRules.collect(findings, () -> rights.require(topics).ifPresent(this::warnOnce));
+            findings.addAll(new GroupWriteBack(migration).obstacles(topics.names()));
             findings.addAll(TopicsLeftBehind.find(migration, topics.state(), choice));
         }
         var verdict = new FindingsVerdict(migration, findings);
@@ -148,7 +150,7 @@ public final class BackCommand {
             returning.requireProducers(underWay(names), turn);
             var topics = underWay(names);
             returning.requireRecords(topics);
-            returning.requireOffsets(topics.names());
+            new GroupWriteBack(migration).require(topics.names());
             changes.send(MirrorAction.RETURN, topics, turn, BackNote::removeIn);
         });
     }

@@ -3,7 +3,6 @@ package io.barnabas.broker.tool.mirror.move;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,16 +11,14 @@ import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
-import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
-import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.record.RecordBatch;
 
-/** What {@code back} writes to the source: the new records and the offsets of groups. Steps for {@link StepRepeater}. */
+/** Writes the new records to the source, for {@code back}. Steps for {@link StepRepeater}. */
 final class SourceWriteBack {
     private static final String TIMESTAMP_TYPE = "message.timestamp.type";
 
@@ -106,23 +103,6 @@ final class SourceWriteBack {
             resending.send(ours, topics, end);
             completeTo.put(place, topics.led(place).logEnd());
         }
-    }
-
-    /** Commits without our epochs, which are above all of the source and would make consumers loop. */
-    void requireOffsets(Set<String> topics) {
-        GroupHandover.requireNoMembers(migration.target(), topics, "here");
-        var ours = SourceGroups.offsets(migration.target(), topics::contains, null);
-        var theirs = SourceGroups.offsets(migration.source(), topics::contains, ours.keySet());
-        var offsets = migration.source().groups().offsets();
-        offsets.commit(changed(ours, theirs), "").forEach((group, error) -> {
-            if (error == ErrorCode.UNKNOWN_MEMBER_ID || error == ErrorCode.REBALANCE_IN_PROGRESS) {
-                throw StepRepeater.notYet("The group " + group + " has members at the source, so it takes no offsets.");
-            }
-            if (error != ErrorCode.NONE) {
-                throw new ApiException(
-                        error, "The source refuses the offsets of the group " + group + ": " + error.message());
-            }
-        });
     }
 
     /** Our offsets that the source does not have. */
