@@ -16,6 +16,9 @@ import io.barnabas.protocol.wire.ApiMessage;
  * and asks again about the keys that have a temporary error.
  */
 record AdminDriver<K>(Client client, KeyRoutes<K> routes) {
+    /** How many requests a node gets at a time, if each names only one key. */
+    private static final int PIPELINED = 100;
+
     /** Knows which node answers for a key. */
     interface KeyRoutes<K> {
         /** Looks up the nodes that it does not know. */
@@ -51,22 +54,49 @@ record AdminDriver<K>(Client client, KeyRoutes<K> routes) {
         do {
             var waiting = byNode(open, results);
             while (!waiting.isEmpty()) {
-                Map<Integer, List<K>> asked = new TreeMap<>();
-                waiting.forEach((node, queue) -> asked.put(node, takeFirst(queue, atOnce)));
-                Map<Integer, R> responses = client.askEach(asked.keySet(), node -> writer.apply(asked.get(node)));
-                // The time limit of a silent node must not add up over its requests.
-                waiting.keySet().retainAll(responses.keySet());
-                responses.forEach((node, response) -> {
-                    reader.read(asked.get(node), response, results);
-                    waiting.get(node).addAll(postponed(asked.get(node), results));
-                });
-                waiting.values().removeIf(List::isEmpty);
+                askNext(waiting, atOnce, writer, reader, results);
             }
+
             open.retainAll(results.failed().keySet());
             open.forEach(routes::doubt);
             open.removeIf(key -> !routes.isWorthRetrying(key, results.failed().get(key)));
         } while (!open.isEmpty() && retries.another());
         return results;
+    }
+
+    @SuppressWarnings("unchecked") // The request decides the type of the response.
+    private <V, R> void askNext(
+            Map<Integer, List<K>> waiting,
+            int atOnce,
+            Function<List<K>, ApiMessage> writer,
+            ResponseReader<K, V, R> reader,
+            AdminResults<K, V> results) {
+        Map<Integer, List<List<K>>> asked = new TreeMap<>();
+        List<Map<Integer, ApiMessage>> rounds = new ArrayList<>();
+        waiting.forEach((node, queue) -> {
+            var portions = RequestPortions.of(takeFirst(queue, atOnce == 1 ? PIPELINED : atOnce), atOnce);
+            asked.put(node, portions);
+            for (int round = 0; round < portions.size(); round++) {
+                if (round == rounds.size()) {
+                    rounds.add(new TreeMap<>());
+                }
+                rounds.get(round).put(node, writer.apply(portions.get(round)));
+            }
+        });
+        var responses = client.askRounds(rounds);
+        asked.forEach((node, portions) -> {
+            for (int round = 0; round < portions.size(); round++) {
+                var response = responses.get(round).get(node);
+                if (response == null) {
+                    // The time limit of a silent node must not add up over its requests.
+                    waiting.remove(node);
+                    return;
+                }
+                reader.read(portions.get(round), (R) response, results);
+                waiting.get(node).addAll(postponed(portions.get(round), results));
+            }
+        });
+        waiting.values().removeIf(List::isEmpty);
     }
 
     /** Each key has failed until its node answers. */

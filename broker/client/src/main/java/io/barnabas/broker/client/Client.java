@@ -265,10 +265,17 @@ public final class Client implements AutoCloseable {
 
     /** Sends a request to each of several brokers at the same time. A broker that does not answer is left out. */
     public Map<Integer, ApiMessage> askAll(Map<Integer, ? extends ApiMessage> requests) {
-        if (requests.keySet().stream().anyMatch(node -> node >= 0 && !channel.knows(node))) {
+        return askRounds(List.of(requests)).get(0);
+    }
+
+    /** Like {@link #askAll}, with several requests in flight to each broker. */
+    List<Map<Integer, ApiMessage>> askRounds(List<? extends Map<Integer, ? extends ApiMessage>> rounds) {
+        if (rounds.stream()
+                .flatMap(round -> round.keySet().stream())
+                .anyMatch(node -> node >= 0 && !channel.knows(node))) {
             metadata(List.of(), false);
         }
-        return patience.retrying(() -> channel.sendAll(requests), responses -> false, error -> false);
+        return patience.retrying(() -> channel.sendRounds(rounds), responses -> false, error -> false);
     }
 
     /** Like {@link #askAll}, with a request that is made for each broker. */

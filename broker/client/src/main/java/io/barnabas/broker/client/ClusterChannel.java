@@ -1,6 +1,10 @@
 package io.barnabas.broker.client;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -18,6 +22,25 @@ public interface ClusterChannel {
 
     /** Sends to several nodes at the same time. One that does not answer is left out. */
     Map<Integer, ApiMessage> sendAll(Map<Integer, ? extends ApiMessage> requests);
+
+    /**
+     * Like {@link #sendAll} for several rounds whose order does not matter, so that a channel may pipeline them. A node
+     * that does not answer one is left out of the rest.
+     */
+    default List<Map<Integer, ApiMessage>> sendRounds(List<? extends Map<Integer, ? extends ApiMessage>> rounds) {
+        var responses = new ArrayList<Map<Integer, ApiMessage>>();
+        var silent = new HashSet<Integer>();
+        for (var round : rounds) {
+            var requests = new TreeMap<Integer, ApiMessage>(round);
+            requests.keySet().removeAll(silent);
+            var answered = sendAll(requests);
+            requests.keySet().stream()
+                    .filter(node -> !answered.containsKey(node))
+                    .forEach(silent::add);
+            responses.add(answered);
+        }
+        return responses;
+    }
 
     /** The APIs that a node supports. It fails like {@link #send}. */
     ApiVersionsResponse versions(int nodeId);

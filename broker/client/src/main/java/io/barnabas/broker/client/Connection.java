@@ -5,6 +5,8 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
 import java.util.Queue;
 
 import io.barnabas.broker.client.security.ClientSecurity;
@@ -23,8 +25,9 @@ import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.protocol.wire.WireWriter;
 
 /**
- * A connection to one node. After the {@link ConnectionHandshake} it sends its requests one at a time, each in the highest
- * version that both sides know, and pauses for as long as a response says. It never waits for the node: {@link #advance} does what is possible at the moment.
+ * A connection to one node. After the {@link ConnectionHandshake} it sends its requests one at a time, unless they may
+ * overlap, each in the highest version that both sides know, and pauses for as long as a response says. It never waits
+ * for the node: {@link #advance} does what is possible at the moment.
  */
 final class Connection implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -40,7 +43,8 @@ final class Connection implements AutoCloseable {
     private final int setupMs;
     private final ClientSecurity security;
     private final ConnectionHandshake handshake;
-    private final Queue<InFlightRequest<?>> exchanges = new ArrayDeque<>();
+    private final Deque<InFlightRequest<?>> exchanges = new ArrayDeque<>();
+    private final Queue<Sent> underWay = new ArrayDeque<>();
     private final Queue<ByteBuffer> unwritten = new ArrayDeque<>();
     /** The size and the correlation id of the next response. */
     private final ByteBuffer prefix = ByteBuffer.allocate(2 * Integer.BYTES);
@@ -54,13 +58,13 @@ final class Connection implements AutoCloseable {
     private boolean mayNeedLogin;
     private WaitDeadline throttle = WaitDeadline.now();
     private ByteBuffer response;
-    private Sent underWay;
     private WaitDeadline silence = WaitDeadline.never();
     private int correlationId;
     private String failure;
     private ApiException refusal;
 
-    private record Sent(ApiKey api, short version, int silenceMs, long nanos) {}
+    /** @param exchange null for a step of the handshake */
+    private record Sent(InFlightRequest<?> exchange, int id, ApiKey api, short version, int silenceMs, long nanos) {}
 
     /** @param setupMs how long the node may be silent during the handshake */
     Connection(
@@ -140,7 +144,10 @@ final class Connection implements AutoCloseable {
 
     /** Adds a request behind those that have no response yet. */
     <R extends ApiMessage> InFlightRequest<R> send(ApiMessage request, int responseMs) {
-        var exchange = new InFlightRequest<R>(request, responseMs);
+        return send(new InFlightRequest<R>(request, responseMs));
+    }
+
+    <R extends ApiMessage> InFlightRequest<R> send(InFlightRequest<R> exchange) {
         exchanges.add(exchange);
         if (isOpen()) {
             advance();
@@ -159,14 +166,18 @@ final class Connection implements AutoCloseable {
             }
             isConnected = true;
             boolean moved = read();
+            // TLS may have decrypted the next response already, and no selector would tell.
+            for (boolean more = moved; more && !underWay.isEmpty(); ) {
+                more = read();
+            }
             do {
                 beginNext();
                 moved |= write();
             } while (maySend());
             // A large message may take longer than the limit, as long as its bytes keep moving.
-            if (underWay != null && moved) {
-                silence = clock.deadlineIn(underWay.silenceMs());
-            } else if (underWay != null && silence.hasPassed()) {
+            if (!underWay.isEmpty() && moved) {
+                silence = clock.deadlineIn(underWay.element().silenceMs());
+            } else if (!underWay.isEmpty() && silence.hasPassed()) {
                 throw new SocketTimeoutException();
             }
             link.watch(!unwritten.isEmpty());
@@ -182,27 +193,34 @@ final class Connection implements AutoCloseable {
     }
 
     private void beginNext() {
-        if (maySend() && handshake.isLoginDue(clock.nanoTime())) {
+        if (underWay.isEmpty() && maySend() && handshake.isLoginDue(clock.nanoTime())) {
             step = handshake.login();
         }
-        if (underWay == null && step != null) {
-            begin(step.request(), step.version(), setupMs);
+        if (underWay.isEmpty() && step != null) {
+            begin(null, step.request(), step.version(), setupMs);
         }
         while (maySend()) {
-            var next = exchanges.element();
+            var next = exchanges.remove();
             try {
                 short version = FetchTopicNames.versionFor(next.request(), versionOf(api(next.request())));
                 int silenceMs = next.responseMs() == InFlightRequest.NO_RESPONSE ? setupMs : next.responseMs();
-                begin(next.nextPart(version), version, silenceMs);
+                begin(next, next.nextPart(version), version, silenceMs);
                 next.sent();
             } catch (ApiException e) {
-                exchanges.remove().fail(e);
+                next.fail(e);
             }
         }
     }
 
     private boolean maySend() {
-        return underWay == null && step == null && !exchanges.isEmpty() && throttle.hasPassed();
+        return step == null && !exchanges.isEmpty() && (underWay.isEmpty() || mayOverlap()) && throttle.hasPassed();
+    }
+
+    /** A new login needs the connection for itself. */
+    private boolean mayOverlap() {
+        return exchanges.element().mayOverlap()
+                && underWay.element().exchange().mayOverlap()
+                && !handshake.isLoginDue(clock.nanoTime());
     }
 
     private short versionOf(ApiKey api) {
@@ -222,7 +240,7 @@ final class Connection implements AutoCloseable {
         return ApiKey.of(request.apiKey()).orElseThrow();
     }
 
-    private void begin(ApiMessage request, short version, int silenceMs) {
+    private void begin(InFlightRequest<?> exchange, ApiMessage request, short version, int silenceMs) {
         var api = api(request);
         var writer = new WireWriter();
         try {
@@ -240,10 +258,12 @@ final class Connection implements AutoCloseable {
                     "The " + api.title() + " request cannot be sent to " + address + ": " + e.getMessage() + ".");
         }
         // Records are chunks of their own, which go to the socket without a copy.
-        writer.chunks()
-                .forEach(chunk -> unwritten.add(((Chunk.Bytes) chunk).buffer().slice()));
-        unwritten.element().putInt(0, writer.sizeBytes() - Integer.BYTES);
-        underWay = new Sent(api, version, silenceMs, clock.nanoTime());
+        var buffers = writer.chunks().stream()
+                .map(chunk -> ((Chunk.Bytes) chunk).buffer().slice())
+                .toList();
+        buffers.get(0).putInt(0, writer.sizeBytes() - Integer.BYTES);
+        unwritten.addAll(buffers);
+        underWay.add(new Sent(exchange, correlationId, api, version, silenceMs, clock.nanoTime()));
         silence = clock.deadlineIn(silenceMs);
     }
 
@@ -256,12 +276,11 @@ final class Connection implements AutoCloseable {
             }
             unwritten.remove();
         }
-        if (underWay != null
+        if (!underWay.isEmpty()
                 && step == null
                 && link.isFlushed()
-                && exchanges.element().responseMs() == InFlightRequest.NO_RESPONSE) {
-            underWay = null;
-            exchanges.remove().complete(null);
+                && underWay.element().exchange().responseMs() == InFlightRequest.NO_RESPONSE) {
+            underWay.remove().exchange().complete(null);
         }
         return moved;
     }
@@ -276,16 +295,16 @@ final class Connection implements AutoCloseable {
         }
         moved |= link.read(response);
         if (!response.hasRemaining()) {
-            deliver(response.flip());
+            deliver(underWay.element(), response.flip());
             response = null;
-            underWay = null;
+            underWay.remove();
             prefix.clear();
         }
         return moved;
     }
 
     private ByteBuffer allocate(int sizeBytes, int answeredId) throws IOException {
-        if (underWay == null || answeredId != correlationId) {
+        if (underWay.isEmpty() || answeredId != underWay.element().id()) {
             throw new IOException(
                     wasReady
                             ? "it answered another request than the one sent"
@@ -298,20 +317,20 @@ final class Connection implements AutoCloseable {
         return ByteBuffer.allocate(sizeBytes).putInt(answeredId);
     }
 
-    private void deliver(ByteBuffer frame) throws IOException {
+    private void deliver(Sent sent, ByteBuffer frame) throws IOException {
         if (step != null) {
-            step = handshake.after(step.read(frame, correlationId), underWay.nanos());
+            step = handshake.after(step.read(frame, correlationId), sent.nanos());
             wasReady |= step == null;
             return;
         }
         var reader = new WireReader(frame);
-        ResponseHeader.read(reader, underWay.api().responseHeaderVersion(underWay.version()));
-        var message = underWay.api().readResponse(reader, underWay.version());
+        ResponseHeader.read(reader, sent.api().responseHeaderVersion(sent.version()));
+        var message = sent.api().readResponse(reader, sent.version());
         wasAnswered = true;
         throttle = clock.deadlineIn(message.throttleTimeMs());
-        exchanges.element().take(message);
-        if (exchanges.element().isDone()) {
-            exchanges.remove();
+        sent.exchange().take(message);
+        if (!sent.exchange().isDone()) {
+            exchanges.addFirst(sent.exchange());
         }
     }
 
@@ -319,7 +338,7 @@ final class Connection implements AutoCloseable {
     private void broke(String why, boolean wasConnected) {
         boolean mayNeedTls = wasConnected && !security.usesTls() && handshake.supported() == null;
         mayNeedLogin = wasReady
-                && underWay != null
+                && !underWay.isEmpty()
                 && !wasAnswered
                 && security.mechanism().isEmpty();
         if (mayNeedTls && ClientFileAdvice.isTlsAlert(prefix)) {
@@ -365,6 +384,8 @@ final class Connection implements AutoCloseable {
                 wasReady
                         ? "The connection to " + address + " was lost: " + failure + "."
                         : "No broker answers at " + address + " (" + failure + ").");
+        underWay.stream().map(Sent::exchange).filter(Objects::nonNull).forEach(exchanges::add);
+        underWay.clear();
         while (!exchanges.isEmpty()) {
             exchanges.remove().fail(refusal == null ? loss : refusal);
         }

@@ -14,6 +14,7 @@ final class InFlightRequest<R extends ApiMessage> {
     private ApiException failure;
     private boolean isDone;
     private boolean wasSent;
+    private boolean mayOverlap;
     /** Null unless the broker is too old for the request as it is. */
     private OlderForm older;
 
@@ -21,6 +22,16 @@ final class InFlightRequest<R extends ApiMessage> {
     InFlightRequest(ApiMessage request, int responseMs) {
         this.request = request;
         this.responseMs = responseMs;
+    }
+
+    /** Lets it be sent while others of this kind wait for their responses, and returns it. */
+    InFlightRequest<R> overlapping() {
+        mayOverlap = true;
+        return this;
+    }
+
+    boolean mayOverlap() {
+        return mayOverlap;
     }
 
     ApiMessage request() {

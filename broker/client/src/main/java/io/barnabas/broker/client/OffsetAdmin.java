@@ -69,9 +69,12 @@ public final class OffsetAdmin {
             long retryMs) {
         Map<String, Integer> tries = new HashMap<>();
         Map<String, SortedMap<TopicPartition, CommittedPosition>> seen = new HashMap<>();
+        // An old broker takes one group in a request. Many of these are better pipelined.
+        boolean oneByOne = groups.size() > CoordinatorRoutes.GROUPS_AT_ONCE
+                && !client.supports(ApiKey.OFFSET_FETCH, OlderForm.OFFSET_FETCH_WITH_GROUPS);
         return driver.<SortedMap<TopicPartition, CommittedPosition>, OffsetFetchResponse>run(
                 groups,
-                CoordinatorRoutes.GROUPS_AT_ONCE,
+                oneByOne ? 1 : CoordinatorRoutes.GROUPS_AT_ONCE,
                 retryMs,
                 some -> fetchRequest(some).requireStable(pending != PendingOffsets.TAKE_OLD),
                 (asked, response, results) -> {

@@ -24,7 +24,7 @@ import io.barnabas.protocol.wire.ApiMessage;
  */
 final class OlderForm {
     private static final short FIND_COORDINATOR_WITH_KEYS = 4;
-    private static final short OFFSET_FETCH_WITH_GROUPS = 8;
+    static final short OFFSET_FETCH_WITH_GROUPS = 8;
     private static final short LIST_GROUPS_WITH_TYPES = 5;
     private static final String CLASSIC = "classic";
 

@@ -2,6 +2,7 @@ package io.barnabas.broker.client;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
@@ -37,20 +38,37 @@ record SocketClusterChannel(
 
     @Override
     public Map<Integer, ApiMessage> sendAll(Map<Integer, ? extends ApiMessage> requests) {
-        Map<Integer, Connection> connections = new LinkedHashMap<>();
-        Map<Integer, InFlightRequest<ApiMessage>> exchanges = new HashMap<>();
+        return sendRounds(List.of(requests)).get(0);
+    }
+
+    @Override
+    public List<Map<Integer, ApiMessage>> sendRounds(List<? extends Map<Integer, ? extends ApiMessage>> rounds) {
+        Map<Integer, Connection> connections = new HashMap<>();
+        var sent = rounds.stream().map(round -> begin(round, connections)).toList();
+        return sent.stream().map(round -> awaitAll(round, connections)).toList();
+    }
+
+    private Map<Integer, InFlightRequest<ApiMessage>> begin(
+            Map<Integer, ? extends ApiMessage> requests, Map<Integer, Connection> connections) {
+        Map<Integer, InFlightRequest<ApiMessage>> exchanges = new LinkedHashMap<>();
         requests.forEach((node, request) -> {
             if (nodes.knows(node)) {
-                connections.put(node, nodes.to(node, Lane.OTHER));
+                var exchange = new InFlightRequest<>(request, patience.limits().responseMs()).overlapping();
                 exchanges.put(
                         node,
-                        connections.get(node).send(request, patience.limits().responseMs()));
+                        connections
+                                .computeIfAbsent(node, id -> nodes.to(id, Lane.OTHER))
+                                .send(exchange));
             }
         });
+        return exchanges;
+    }
+
+    private Map<Integer, ApiMessage> awaitAll(
+            Map<Integer, InFlightRequest<ApiMessage>> exchanges, Map<Integer, Connection> connections) {
         Map<Integer, ApiMessage> responses = new LinkedHashMap<>();
-        connections.forEach((node, connection) -> {
-            var exchange = exchanges.get(node);
-            await(connection, exchange::isDone);
+        exchanges.forEach((node, exchange) -> {
+            await(connections.get(node), exchange::isDone);
             if (exchange.failure() == null || exchange.failure().error() != ErrorCode.NETWORK_EXCEPTION) {
                 responses.put(node, exchange.response());
             }

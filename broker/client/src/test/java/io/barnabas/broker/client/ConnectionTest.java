@@ -1,5 +1,6 @@
 package io.barnabas.broker.client;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,6 +8,7 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +82,26 @@ class ConnectionTest {
                     var failure = assertThrows(ApiException.class, () -> client.ask(1, new ListGroupsRequest()));
                     assertTrue(failure.getMessage().contains("answered another request"), failure.getMessage());
                 });
+    }
+
+    /** The broker answers none of the three before it has them all. */
+    @Test
+    void roundsArePipelinedAndEachGetsItsOwnResponse() throws Exception {
+        var held = new ByteArrayOutputStream();
+        talk(
+                request -> {
+                    if (request.api() == ApiKey.API_VERSIONS.id()) {
+                        return frame(request.correlationId(), versions(), 3);
+                    }
+                    held.writeBytes(frame(
+                            request.correlationId(), new ListGroupsResponse().errorCode((short) requests.size()), 0));
+                    return requests.size() < 4 ? new byte[0] : held.toByteArray();
+                },
+                client -> assertEquals(
+                        List.of(2, 3, 4),
+                        client.askRounds(Collections.nCopies(3, Map.of(1, new ListGroupsRequest()))).stream()
+                                .map(round -> (int) ((ListGroupsResponse) round.get(1)).errorCode())
+                                .toList()));
     }
 
     @Test
