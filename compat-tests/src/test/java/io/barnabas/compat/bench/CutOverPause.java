@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * offsets for them, stops when the command says so, and starts anew when the command has ended.
  */
 record CutOverPause(TwoClusters clusters, Path folder, String topic, int partitions) {
-    private static final String STOP = "Stop the applications now";
+    static final String STOP = "Stop the applications now";
 
     /** From the last write at the source until each partition has acknowledged one at the target. */
     double seconds() throws Exception {
@@ -47,7 +47,7 @@ record CutOverPause(TwoClusters clusters, Path folder, String topic, int partiti
     }
 
     /** In a new JVM, as for users. */
-    private ChildProcess cutOver() throws Exception {
+    ChildProcess cutOver() throws Exception {
         var command = new ArrayList<String>();
         command.add(
                 Path.of(System.getProperty("barnabas.home"), "bin", "barnabas").toString());

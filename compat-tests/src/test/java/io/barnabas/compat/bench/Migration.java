@@ -14,6 +14,7 @@ import io.barnabas.compat.mirror.TwoClusters;
 record Migration(Path home, int rounds, double scale, WarmUp warmUp, Product baseline) {
     private static final String MEMORY = "mirror-memory";
     private static final String PAUSE = "mirror-pause-";
+    private static final String GROUPS = "mirror-groups-";
     private static final int GIB_IN_KIB = 1 << 20;
 
     /** Adds to the given figures, and returns those whose baseline is the smaller backlog. */
@@ -27,8 +28,11 @@ record Migration(Path home, int rounds, double scale, WarmUp warmUp, Product bas
         var pauses = Stream.of(100, 1_000)
                 .filter(count -> isWanted.test(PAUSE + count))
                 .toList();
+        var groups = Stream.of(10, 10_000)
+                .filter(count -> isWanted.test(GROUPS + count))
+                .toList();
         var ofBacklogs = new Figures(Product.OTHER_BUILD, "a quarter");
-        if (backlogs.isEmpty() && pauses.isEmpty() && !isWanted.test(MEMORY)) {
+        if (backlogs.isEmpty() && pauses.isEmpty() && groups.isEmpty() && !isWanted.test(MEMORY)) {
             return ofBacklogs;
         }
         try (var source = Contender.started(Product.APACHE_KAFKA, home.resolve("mirror-source"))) {
@@ -39,7 +43,18 @@ record Migration(Path home, int rounds, double scale, WarmUp warmUp, Product bas
                 memory(source, ofBacklogs);
             }
             for (int partitions : pauses) {
-                pauses(source, partitions, figures);
+                pauses(
+                        source,
+                        PAUSE + partitions,
+                        (clusters, topic) -> new CutOverPause(clusters, home, topic, partitions).seconds(),
+                        figures);
+            }
+            for (int count : groups) {
+                pauses(
+                        source,
+                        GROUPS + count,
+                        (clusters, topic) -> new ManyGroupsPause(clusters, home, topic, count).seconds(),
+                        figures);
             }
         }
         return ofBacklogs;
@@ -126,16 +141,20 @@ record Migration(Path home, int rounds, double scale, WarmUp warmUp, Product bas
         Growth.deleteTopic(large.topic(), source);
     }
 
+    private interface TimedCutOver {
+        double seconds(TwoClusters clusters, String topic) throws Exception;
+    }
+
     /** Each cut-over gets a new broker, because a real one has never done that before. The source needs a warm-up. */
-    private void pauses(Contender source, int partitions, Figures figures) throws Exception {
+    private void pauses(Contender source, String name, TimedCutOver cutOver, Figures figures) throws Exception {
         for (int round = -1; round < rounds; round++) {
-            var topic = PAUSE + partitions + "-" + (round + 1);
+            var topic = name + "-" + (round + 1);
             try (var target = Contender.started(Product.BARNABAS, home.resolve(topic));
                     var clusters = new TwoClusters(source.clients(), target.clients())) {
-                double seconds = new CutOverPause(clusters, home, topic, partitions).seconds();
+                double seconds = cutOver.seconds(clusters, topic);
                 System.out.printf(Locale.ROOT, "%s: %.2f s%n", topic, seconds);
                 if (round >= 0) {
-                    figures.add(PAUSE + partitions + ", s", Product.BARNABAS, seconds);
+                    figures.add(name + ", s", Product.BARNABAS, seconds);
                 }
             }
             Growth.deleteTopic(topic, source);

@@ -12,7 +12,10 @@ import io.barnabas.broker.client.ClusterAdmin;
 import io.barnabas.broker.client.RetryWindow;
 import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.broker.tool.mirror.SourceGroups;
+import io.barnabas.broker.tool.mirror.groups.GroupConfigCopy;
+import io.barnabas.broker.tool.mirror.groups.HandoverNotes;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 
@@ -39,15 +42,31 @@ final class GroupSurvey {
                 Section.CONTENTS,
                 AssessmentReport.count(groups.size(), "group") + ", "
                         + named(groups, SourceGroups::hasMembers).size() + " with members.");
+        var shares = named(
+                groups,
+                group -> group.groupType().equalsIgnoreCase("share")
+                        || group.protocolType().equals("share"));
         report.add(
                 Section.DIFFERENCES,
-                "The state of share groups is not copied. These begin anew, as their share.auto.offset.reset says",
-                named(groups, group -> group.groupType().equalsIgnoreCase("share")));
+                shares.isEmpty() || source.supports(ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS, 0)
+                        ? "These share groups go on at their start offsets, and get later records again that they had finished"
+                        : "The source does not tell the start offsets of these share groups. They must finish all records before the cut-over",
+                shares);
         report.add(
                 Section.DIFFERENCES,
                 "These groups are of Kafka Connect. Move their internal topics together with the workers",
                 named(groups, group -> group.protocolType().equals("connect")));
         report.add(Section.RIGHTS, "DESCRIBE on these groups, to copy their offsets", refused(listed));
+        report.add(
+                Section.RIGHTS,
+                "DESCRIBE_CONFIGS on these groups, to copy their configs",
+                GroupConfigCopy.refusedAt(source, shares));
+        if (groups.size() > HandoverNotes.MOST_HASHES) {
+            report.add(
+                    Section.DIFFERENCES,
+                    "With over " + HandoverNotes.MOST_HASHES
+                            + " groups, a late commit shows only until its group has read past it here.");
+        }
     }
 
     private Map<Integer, ListGroupsResponse> list() {

@@ -18,6 +18,7 @@ import io.barnabas.protocol.message.DescribeConfigsResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import io.barnabas.protocol.message.DescribeGroupsResponse;
 import io.barnabas.protocol.message.DescribeLogDirsResponse;
+import io.barnabas.protocol.message.ListConfigResourcesResponse;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.message.ListTransactionsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -56,6 +57,7 @@ class ClusterAssessmentTest {
                                     .apiKey(ApiKey.FETCH.id())
                                     .maxVersion(fetchVersion)));
                 case DESCRIBE_CONFIGS -> describe((DescribeConfigsRequest) request);
+                case LIST_CONFIG_RESOURCES -> new ListConfigResourcesResponse();
                 case LIST_GROUPS -> new ListGroupsResponse().groups(groups);
                 case DESCRIBE_GROUPS -> new DescribeGroupsResponse();
                 case LIST_TRANSACTIONS -> new ListTransactionsResponse().transactionStates(transactions);

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Share groups, the configs of groups, late commits and the way back. Each test has its own topic. */
 @Tag("slow")
@@ -250,6 +253,7 @@ class MirrorAllGroupsIT extends OnMirrorPair {
         target.done("mirror sync");
         var before = migration.stateWithNotes().notes();
         set(there, 3, "short-lived", "jobs-short-lived");
+        assertTrue(target.run("mirror verify --topics brief").out().contains("Group jobs-short-lived has"));
         configure(there, "short-lived", RESET, "earliest");
         target.done("mirror sync");
         awaitConfig(here, "short-lived", RESET, "earliest");
@@ -269,5 +273,40 @@ class MirrorAllGroupsIT extends OnMirrorPair {
                     new ImportedEntries(kind, migration.stateWithNotes().notes()).size(),
                     kind);
         }
+    }
+
+    /** These are too many for a note about each pair, so each group has one hash for all its topics. */
+    @Test
+    @Tag("long")
+    void manyGroupsOnManyTopicsFollowResetsAndShowLateCommits() {
+        var names = IntStream.range(0, 100).mapToObj(number -> "many" + number).toList();
+        source.done("topic create --partitions 1 " + String.join(" ", names));
+        var positions = new TreeMap<TopicPartition, CommittedPosition>();
+        for (var name : names) {
+            source.write(name, 9);
+            positions.put(new TopicPartition(name, 0), CommittedPosition.at(3));
+        }
+        var groups =
+                IntStream.range(0, 300).boxed().collect(Collectors.toMap(number -> "g" + number, number -> positions));
+        assertEquals(
+                Set.of(ErrorCode.NONE),
+                Set.copyOf(there.groups().offsets().commit(groups, "").values()));
+        target.done(pair.start("--yes --topics many.*"));
+        target.shows("mirror sync --json --topics many.*", "\"heldBack\":\\[]");
+        topic = "many99";
+        target.done(CUT_OVER + "many0 --yes");
+        set(there, 1, "g99");
+        target.done(CUT_OVER + "many.* --yes");
+        assertEquals(GroupPositions.at(there, Set.copyOf(names)), GroupPositions.at(here, Set.copyOf(names)));
+
+        set(there, 5, "g1", "g2");
+        set(here, 8, "g2", "g3");
+        there.groups().deleteOffsets("g4", List.of(new TopicPartition(topic, 0)));
+        topic = "many98";
+        set(here, 8, "g1", "g4");
+        var late = new LateCommits(migration);
+        assertEquals(List.of("g1 late-commits", "g2 repeated-records"), brief(late.find(moved())));
+        late.fetch(moved(), true);
+        assertEquals(List.of("g2 repeated-records"), brief(late.find(moved())));
     }
 }

@@ -1,77 +1,112 @@
 package io.barnabas.broker.tool.mirror.check;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
-import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.client.PendingOffsets;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.SourceGroups;
+import io.barnabas.broker.tool.mirror.copy.GroupCopyPlan;
+import io.barnabas.broker.tool.mirror.copy.GroupOffsetsSnapshot;
+import io.barnabas.broker.tool.mirror.groups.GroupPositions;
 import io.barnabas.protocol.TopicPartition;
 
 /**
- * Compares the offsets of groups. A sync copies them only now and then, so the offset of a group that is at work is
+ * Compares positions and configs of groups. A sync copies them only now and then, so the offset of a group at work is
  * expected to differ. So is one that points beyond the copy, because a sync holds it back.
  */
 final class GroupComparison {
+    private static final String REMEDY = " \"barnabas mirror sync\" copies it.";
+
     private final MirrorClusters migration;
     private final Set<String> topics;
-    private final Map<String, SortedMap<TopicPartition, CommittedPosition>> earlier = new TreeMap<>();
+    private final Map<String, Long> earlier = new TreeMap<>();
     private final Set<String> refused = new TreeSet<>();
     private final Set<String> following = new TreeSet<>();
+    private final List<MigrationFinding> uncopied = new ArrayList<>();
 
     /** Takes a first look at the source, by which {@link #run} later tells the groups that are at work. */
     GroupComparison(MirrorClusters migration, Collection<String> topics) {
         this.migration = migration;
         this.topics = new TreeSet<>(topics);
         if (!topics.isEmpty()) {
-            var seen = SourceGroups.look(migration.source(), this.topics::contains, null, PendingOffsets.TAKE_OLD);
-            earlier.putAll(seen.offsets());
-            refused.addAll(seen.refused());
+            earlier.putAll(GroupPositions.at(migration.source(), this.topics));
         }
     }
 
-    private Map<String, SortedMap<TopicPartition, CommittedPosition>> offsets(Client client) {
-        return SourceGroups.lastOffsets(client, topics::contains, null);
-    }
-
-    void run(FirstDifferences findings) {
-        if (earlier.isEmpty()) {
+    void run(FirstDifferences differences) {
+        if (topics.isEmpty()) {
             return;
         }
+        var plan = new GroupCopyPlan(migration, topics, PendingOffsets.TAKE_OLD);
+        var offsets = plan.offsets();
+        plan.configs().validate().changes().forEach((group, configs) -> {
+            // A difference names a topic, also for a group that reads none yet.
+            var topic = offsets.there(group).keySet().stream()
+                    .map(TopicPartition::topic)
+                    .findFirst()
+                    .orElse(topics.iterator().next());
+            differences.add(CopyDifference.of(
+                    topic,
+                    "Group " + group + " has another " + String.join(", ", configs.keySet()) + " than at the source."
+                            + REMEDY));
+        });
+        refused.addAll(offsets.refused());
+        uncopied.addAll(plan.findings());
+        var groups = offsets.groups().stream()
+                .filter(group -> !offsets.there(group).equals(offsets.here(group))
+                        && plan.hindrance(group).isEmpty())
+                .toList();
+        if (!groups.isEmpty()) {
+            compare(groups, offsets, differences::add);
+        }
+    }
+
+    private void compare(List<String> groups, GroupOffsetsSnapshot offsets, Consumer<CopyDifference> differences) {
         var ends = migration.target().partitions().bounds(topics, LogBound.HIGH_WATERMARK);
-        var ours = offsets(migration.target());
-        var source = migration.source();
-        var withMembers = SourceGroups.members(source, topics::contains).keySet();
-        var withMembersHere =
-                SourceGroups.members(migration.target(), topics::contains).keySet();
-        offsets(source)
-                .forEach((group, offsets) -> offsets.forEach((place, theirs) -> {
-                    var copied = ours.containsKey(group) ? ours.get(group).get(place) : null;
-                    if (isSame(theirs, copied)) {
-                        return;
-                    }
-                    if (withMembersHere.contains(group)) {
-                        findings.add(CopyDifference.at(
-                                place,
-                                -1,
-                                text(group, theirs, copied) + " It has members here, so no sync changes it."));
-                    } else if (withMembers.contains(group)
-                            || !offsets.equals(earlier.get(group))
-                            || theirs.offset() > ends.getOrDefault(place, Long.MAX_VALUE)) {
-                        following.add(group);
-                    } else {
-                        findings.add(CopyDifference.at(
-                                place, -1, text(group, theirs, copied) + " \"barnabas mirror sync\" copies it."));
-                    }
-                }));
+        var withMembers =
+                SourceGroups.members(migration.source(), topics::contains).keySet();
+        for (var group : groups) {
+            var there = offsets.there(group);
+            var progress = Set.copyOf(offsets.progressHere(group));
+            boolean isAtWork = withMembers.contains(group)
+                    || !Objects.equals(earlier.get(group), GroupPositions.fingerprint(there));
+            there.forEach((place, theirs) -> {
+                var copied = offsets.ours().of(group).get(place);
+                if (theirs.offset() < 0 || theirs.equals(copied)) {
+                    return;
+                }
+                if (offsets.ours().hasMembers(group)) {
+                    differences.accept(CopyDifference.at(
+                            place, -1, text(group, theirs, copied) + " It has members here, so no sync changes it."));
+                } else if (isAtWork || theirs.offset() > ends.getOrDefault(place, Long.MAX_VALUE)) {
+                    following.add(group);
+                } else {
+                    differences.accept(CopyDifference.at(
+                            place,
+                            -1,
+                            text(group, theirs, copied)
+                                    + (progress.contains(place)
+                                            ? " It has read the copy, and no sync rewinds it."
+                                            : REMEDY)));
+                }
+            });
+        }
+    }
+
+    /** What {@link #run} could not compare, or no sync can copy. */
+    List<MigrationFinding> findings() {
+        return uncopied;
     }
 
     /** The groups whose offsets differ only because they still consume at the source, or are ahead of the copy. */
@@ -82,14 +117,6 @@ final class GroupComparison {
     /** The groups that the source's user may not describe. */
     Set<String> refused() {
         return refused;
-    }
-
-    private static boolean isSame(CommittedPosition theirs, CommittedPosition ours) {
-        return ours != null
-                && theirs.offset() == ours.offset()
-                && theirs.epoch() == ours.epoch()
-                && Objects.requireNonNullElse(theirs.metadata(), "")
-                        .equals(Objects.requireNonNullElse(ours.metadata(), ""));
     }
 
     private static String text(String group, CommittedPosition theirs, CommittedPosition ours) {

@@ -1,6 +1,7 @@
 package io.barnabas.broker.tool.mirror.groups;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,12 +13,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.ImportedEntries;
 import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
@@ -70,6 +73,23 @@ public final class GroupConfigCopy {
         theirs = new GroupConfigListing(source, names);
         ours = new GroupConfigListing(migration.target(), names);
         names.forEach(this::plan);
+        if (configured.isEmpty()
+                && groups.listed().stream().anyMatch(groups::isShare)
+                && source.supports(ApiKey.LIST_CONFIG_RESOURCES, 1)) {
+            report(
+                    true,
+                    "unlisted configs",
+                    "The source does not list the groups that have configs, so a share group that has not run yet loses them."
+                            + " Grant DESCRIBE_CONFIGS on the cluster.");
+        }
+    }
+
+    /** The groups with configs that the user may not read. If the source does not list them, share groups may have some. */
+    public static List<String> refusedAt(Client source, Collection<String> shareGroups) {
+        var names = GroupConfigListing.configured(source).orElseGet(() -> new TreeSet<>(shareGroups));
+        return names.stream()
+                .filter(new GroupConfigListing(source, names)::isRefused)
+                .toList();
     }
 
     private boolean needsLook(String group) {

@@ -30,7 +30,7 @@ import io.barnabas.protocol.mirror.MirrorTopicState;
  */
 public final class HandoverNotes {
     static final int MOST_BY_PARTITION = 20_000;
-    static final int MOST_HASHES = 100_000;
+    public static final int MOST_HASHES = 100_000;
 
     private static final List<String> BY_PARTITION = List.of("by partition");
     private static final List<String> NO_ROOM = List.of("no room");
