@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
+
+import io.barnabas.protocol.acl.AclRules;
 
 /**
  * Finds settings that restrict clients through a class of the user, which Barnabas cannot load. A broker that ignored
@@ -18,9 +19,6 @@ public final class UnenforcedSecurity {
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     private static final String PRINCIPALS = "principal.builder.class";
-    /** These authorizers have the rules that Barnabas enforces. */
-    private static final Set<String> KAFKA_AUTHORIZERS =
-            Set.of(STANDARD, "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer");
 
     private UnenforcedSecurity() {}
 
@@ -40,7 +38,7 @@ public final class UnenforcedSecurity {
             return Optional.empty();
         }
         var keys = new ArrayList<>(of(config));
-        if (KAFKA_AUTHORIZERS.contains(authorizer(config))) {
+        if (AclRules.KAFKA_AUTHORIZERS.contains(authorizer(config))) {
             keys.add(0, AUTHORIZER + " (every client can read, change and delete everything)");
         }
         if (blocksAddresses(config)) {
@@ -54,7 +52,7 @@ public final class UnenforcedSecurity {
     /** The settings that are not enforced, each with the consequence of ignoring it. */
     private static List<String> of(BrokerConfig config) {
         var found = new ArrayList<String>();
-        if (!authorizer(config).isEmpty() && !KAFKA_AUTHORIZERS.contains(authorizer(config))) {
+        if (!authorizer(config).isEmpty() && !AclRules.KAFKA_AUTHORIZERS.contains(authorizer(config))) {
             found.add(AUTHORIZER + "=" + authorizer(config) + " (it has the rules of " + STANDARD + " only)");
         }
         principalBuilders(config)

@@ -14,6 +14,12 @@ import io.barnabas.protocol.acl.AclDecision.WithoutAcl;
  * ACLs. Operations and resource types are the codes of Kafka's protocol. Immutable.
  */
 public final class AclRules {
+    /** The values of {@code authorizer.class.name} that have these rules. */
+    public static final Set<String> KAFKA_AUTHORIZERS = Set.of(
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "kafka.security.authorizer.AclAuthorizer",
+            "kafka.security.auth.SimpleAclAuthorizer");
+
     private static final int RESOURCE_TYPES = 8;
     private static final int OPERATIONS = 16;
     private static final byte ALL = 2;

@@ -33,6 +33,8 @@ public enum MirrorNoteKind {
     LATE_RECORDS(8, "late-records."),
     /** What the leaders of a topic could not copy: see {@link CopyGapNotes}. */
     GAPS(12, "gaps."),
+    /** The value of an option with which the operator has said something about permissions. */
+    STATED(12, "stated."),
     /** Anything else, which AlterMirror accepts too. No command of ours writes it. */
     TEXT(0, "");
 
@@ -93,7 +95,7 @@ public enum MirrorNoteKind {
             case LATE_RECORDS ->
                 note.topicId() + " " + note.producerId() + " " + note.producerEpoch() + " " + note.fetchedUpTo() + " "
                         + note.pendingUpTo() + " " + note.pendingAt();
-            case SYNC_PROBLEM, TEXT -> note.text();
+            case SYNC_PROBLEM, STATED, TEXT -> note.text();
         };
     }
 
@@ -134,7 +136,7 @@ public enum MirrorNoteKind {
                         .fetchedUpTo(Long.parseLong(words[3]))
                         .pendingUpTo(Long.parseLong(words[4]))
                         .pendingAt(Long.parseLong(words[5]));
-            case SYNC_PROBLEM, TEXT -> note.text(text);
+            case SYNC_PROBLEM, STATED, TEXT -> note.text(text);
         };
     }
 }

@@ -21,8 +21,11 @@ import io.barnabas.protocol.message.DescribeLogDirsResponse;
 import io.barnabas.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
 import io.barnabas.protocol.message.DescribeQuorumRequest;
 import io.barnabas.protocol.message.DescribeQuorumResponse;
+import io.barnabas.protocol.message.DescribeTransactionsRequest;
+import io.barnabas.protocol.message.DescribeTransactionsResponse;
 import io.barnabas.protocol.message.ListTransactionsRequest;
 import io.barnabas.protocol.message.ListTransactionsResponse;
+import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.RemoveRaftVoterRequest;
 import io.barnabas.protocol.message.RemoveRaftVoterResponse;
 import io.barnabas.protocol.message.UnregisterBrokerRequest;
@@ -104,6 +107,23 @@ public record ClusterAdmin(Client client) {
 
     public SortedMap<Integer, ListTransactionsResponse> transactions(Collection<Integer> brokers) {
         return client.askEach(brokers, id -> new ListTransactionsRequest());
+    }
+
+    /** Whether the user certainly lacks DESCRIBE on a transactional id. Any broker checks that, not only its coordinator. */
+    public boolean refusesToDescribeTransaction(String transactionalId) {
+        if (!client.supports(ApiKey.DESCRIBE_TRANSACTIONS, 0)) {
+            return false;
+        }
+        Map<Integer, DescribeTransactionsResponse> answers = client.askEach(
+                client.brokerIds(), id -> new DescribeTransactionsRequest().transactionalIds(List.of(transactionalId)));
+        return answers.values().stream()
+                .flatMap(answer -> answer.transactionStates().stream())
+                .anyMatch(state -> state.errorCode() == ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code());
+    }
+
+    /** All topics, as each broker knows them. One may not know a new topic yet. */
+    public SortedMap<Integer, MetadataResponse> topics(Collection<Integer> brokers) {
+        return client.askEach(brokers, id -> Client.metadataRequest(null, false));
     }
 
     /** Each broker has its own copy of the ACLs, which may be behind. */

@@ -54,8 +54,8 @@ final class AccessSurvey {
         }
         report.add(
                 Section.DIFFERENCES,
-                "ACLs on the resource \"cluster\" are copied only after you have made the first one in the new cluster,"
-                        + " so that they lock nobody out. These principals have some",
+                "If the new cluster has allow.everyone.if.no.acl.found=true, ACLs on the resource \"cluster\" are copied only after you have made"
+                        + " the first one there, so that they lock nobody out. These principals have some",
                 acls.stream()
                         .filter(acl -> acl.resource().type() == AclResourceType.CLUSTER)
                         .map(AclBinding::principal)

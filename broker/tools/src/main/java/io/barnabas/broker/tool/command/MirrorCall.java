@@ -12,7 +12,9 @@ import io.barnabas.broker.client.Addresses;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.ClientClock;
 import io.barnabas.broker.client.HostPort;
+import io.barnabas.broker.client.access.AclWords;
 import io.barnabas.broker.client.security.ClientSecurity;
+import io.barnabas.broker.tool.mirror.AccessStatements;
 import io.barnabas.broker.tool.mirror.CommandOutput;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
@@ -23,6 +25,7 @@ import io.barnabas.broker.tool.terminal.EscapingStream;
 import io.barnabas.broker.tool.terminal.Interruption;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.acl.AclRules;
 import joptsimple.OptionParser;
 
 /** The options that the commands of a migration share, and their connections to both clusters. */
@@ -34,8 +37,11 @@ final class MirrorCall implements AutoCloseable {
     private static final String FROM_CONFIG = "from-config";
     private static final String FROM_CONFIG_VARIABLE = "BARNABAS_FROM_CONFIG";
     private static final String ACCEPT = "accept";
+    private static final String ALLOW_EVERYONE = "allow-everyone";
+    private static final String SUPER_USERS = "source-super-users";
     private static final String YES = "yes";
     private static final String TOPICS = "topics";
+    private static final int MOST_SUPER_USER_CHARS = 4_000;
     private static final int DEFAULT_PORT = 9092;
     private static final int RETRY_MS = 10_000;
     private static final String CUT_SHORT = "Interrupted in the middle of a step. If the command changes something,"
@@ -84,6 +90,16 @@ final class MirrorCall implements AutoCloseable {
         parser.accepts(ACCEPT, "goes on despite a risk that the command has named; can be repeated")
                 .withRequiredArg()
                 .describedAs("RISK");
+    }
+
+    /** For the commands that compare permissions. */
+    static void declareStatements(OptionParser parser) {
+        parser.accepts(ALLOW_EVERYONE, "the source's allow.everyone.if.no.acl.found, if the command asks for it")
+                .withRequiredArg()
+                .describedAs("true|false");
+        parser.accepts(SUPER_USERS, "the source's super users that must keep their permissions, as in 'User:a;User:b'")
+                .withRequiredArg()
+                .describedAs("LIST");
     }
 
     static void declareYes(OptionParser parser) {
@@ -144,14 +160,36 @@ final class MirrorCall implements AutoCloseable {
         return output;
     }
 
+    AccessStatements statements() {
+        var users = String.join(";", call.values(SUPER_USERS));
+        if (users.length() > MOST_SUPER_USER_CHARS) {
+            throw new IllegalArgumentException(
+                    "--" + SUPER_USERS + " takes at most " + MOST_SUPER_USER_CHARS + " characters.");
+        }
+        var principals =
+                AclRules.superUsers(users).stream().map(AclWords::principal).collect(Collectors.toSet());
+        return new AccessStatements(
+                call.value(ALLOW_EVERYONE).map(MirrorCall::truth),
+                call.has(SUPER_USERS) ? Optional.of(principals) : Optional.empty(),
+                false);
+    }
+
+    private static boolean truth(String word) {
+        if (!List.of("true", "false").contains(word)) {
+            throw new IllegalArgumentException("--" + ALLOW_EVERYONE + " needs true or false, not " + word + ".");
+        }
+        return Boolean.parseBoolean(word);
+    }
+
     MirrorClusters migration() {
         if (migration == null) {
             var risks = call.values(ACCEPT).stream()
                     .flatMap(words -> Stream.of(words.split(",", -1)))
                     .map(word -> MigrationRisk.of(word.strip()))
                     .toList();
-            migration =
-                    new MirrorClusters(call.client().useClock(clock), this::recordedSource, output).accepting(risks);
+            migration = new MirrorClusters(call.client().useClock(clock), this::recordedSource, output)
+                    .accepting(risks)
+                    .stating(statements());
         }
         return migration;
     }

@@ -21,6 +21,7 @@ final class MirrorCheckCommands {
                 parser.accepts(FULL, "compares all records, not only samples");
                 MirrorCall.declareTopics(parser);
                 MirrorCall.declareAccept(parser);
+                MirrorCall.declareStatements(parser);
                 MirrorCall.declare(parser);
             },
             MirrorCheckCommands::verify));

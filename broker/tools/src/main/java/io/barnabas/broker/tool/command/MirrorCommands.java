@@ -57,6 +57,7 @@ final class MirrorCommands {
                         MirrorCall.declare(parser);
                         MirrorCall.declareYes(parser);
                         MirrorCall.declareAccept(parser);
+                        MirrorCall.declareStatements(parser);
                         declareFromOffset(parser);
                     },
                     MirrorCommands::recopy),
@@ -79,6 +80,7 @@ final class MirrorCommands {
 
     private static void startOptions(OptionParser parser) {
         MirrorCall.declareAccept(parser);
+        MirrorCall.declareStatements(parser);
         MirrorCall.declareFrom(parser);
         MirrorCall.declare(parser);
         MirrorCall.declareTopics(parser);
@@ -100,6 +102,7 @@ final class MirrorCommands {
 
     private static void syncOptions(OptionParser parser) {
         MirrorCall.declareAccept(parser);
+        MirrorCall.declareStatements(parser);
         MirrorCall.declare(parser);
         MirrorCall.declareTopics(parser);
         parser.accepts(WATCH, "syncs every 5 s until the mirror is finished");

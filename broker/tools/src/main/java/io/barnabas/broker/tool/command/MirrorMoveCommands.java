@@ -20,7 +20,6 @@ final class MirrorMoveCommands {
     private static final String FORCE = "force";
     private static final String TIMEOUT = "timeout";
     private static final String PRODUCERS_RESTARTED = "producers-restarted";
-    private static final String ALLOW_EVERYONE = "allow-everyone";
     private static final String KEEP_OFFSETS = "keep-offsets";
 
     static final List<Command> ALL = List.of(
@@ -63,6 +62,7 @@ final class MirrorMoveCommands {
     private static void waitingOptions(OptionParser parser) {
         commonOptions(parser);
         MirrorCall.declareAccept(parser);
+        MirrorCall.declareStatements(parser);
         parser.accepts(
                         TIMEOUT,
                         "how long each wait may take, such as for applications to stop; "
@@ -80,9 +80,6 @@ final class MirrorMoveCommands {
         parser.accepts(FORCE, "moves the copy as it is, because the source is lost; records may be missing");
         parser.accepts(
                 PRODUCERS_RESTARTED, "confirms that this cluster's producers have restarted since the mirror began");
-        parser.accepts(ALLOW_EVERYONE, "the source's allow.everyone.if.no.acl.found, if the cut-over asks for it")
-                .withRequiredArg()
-                .describedAs("true|false");
         parser.accepts(KEEP_OFFSETS, "a group that has read further here goes on from there; can be repeated")
                 .withRequiredArg()
                 .describedAs("GROUP");
@@ -95,7 +92,7 @@ final class MirrorMoveCommands {
                     writers(call),
                     timeoutMs(call),
                     call.has(PRODUCERS_RESTARTED),
-                    call.value(ALLOW_EVERYONE).map(MirrorMoveCommands::truth),
+                    mirror.statements().allowsEveryone(),
                     Set.copyOf(call.values(KEEP_OFFSETS)));
             new CutOver(mirror.migration()).run(options, mirror.isConfirmed());
         });
@@ -127,12 +124,5 @@ final class MirrorMoveCommands {
             throw new IllegalArgumentException("--timeout needs at least 1 second.");
         }
         return ms;
-    }
-
-    private static boolean truth(String word) {
-        if (!List.of("true", "false").contains(word)) {
-            throw new IllegalArgumentException("--" + ALLOW_EVERYONE + " needs true or false, not " + word + ".");
-        }
-        return Boolean.parseBoolean(word);
     }
 }

@@ -27,10 +27,13 @@ public final class FindingsVerdict {
         findings.forEach(finding -> (isAccepted(finding) ? accepted : open).add(finding));
     }
 
-    private boolean isAccepted(MigrationFinding finding) {
-        return finding.risk()
-                .filter(risk -> migration.accepts(risk) || remembered.contains(finding.identity()))
-                .isPresent();
+    /** Whether one of the findings is accepted. */
+    public boolean isAccepted(MigrationFinding finding) {
+        return finding.risk().filter(migration::accepts).isPresent() || wasAcceptedEarlier(finding);
+    }
+
+    public boolean wasAcceptedEarlier(MigrationFinding finding) {
+        return finding.risk().isPresent() && remembered.contains(finding.identity());
     }
 
     public boolean isClear() {

@@ -42,6 +42,7 @@ public final class MirrorClusters {
 
     private DescribeMirrorResponse lastSeen;
     private Set<MigrationRisk> acceptedRisks = Set.of();
+    private AccessStatements statements = AccessStatements.NONE;
 
     /** @param sources connects to the cluster with these bootstrap servers */
     public MirrorClusters(Client target, Function<String, Client> sources, CommandOutput output) {
@@ -58,6 +59,23 @@ public final class MirrorClusters {
 
     boolean accepts(MigrationRisk risk) {
         return acceptedRisks.contains(risk);
+    }
+
+    /** Takes what the operator says about permissions with this command, and returns this object. */
+    public MirrorClusters stating(AccessStatements given) {
+        statements = given;
+        return this;
+    }
+
+    public AccessStatements statements() {
+        return statements;
+    }
+
+    /** Lets later commands do without these options. Not for a plan, which changes nothing. */
+    public void rememberStatements() {
+        if (!statements.equals(AccessStatements.NONE)) {
+            note(statements.missingIn(stateWithNotes().notes()));
+        }
     }
 
     public Client target() {

@@ -69,10 +69,9 @@ class MirrorOwnUserIT {
 
             pair.source.done("user add shop --generate");
             pair.source.done("acl allow shop describe cluster");
-            pair.target.shows(
-                    "mirror sync" + from,
-                    "not copied yet: ALLOW DESCRIBE for User:shop\\..*passwords: shop\\..*" + OWN);
+            pair.target.shows("mirror sync" + from, "passwords: shop\\..*" + OWN);
 
+            pair.target.shows("acl list shop", "describe +cluster");
             removeItsRights(pair.target);
             removeItsRights(pair.source);
             pair.source.done("acl remove mirror describe,describe-configs,alter cluster");

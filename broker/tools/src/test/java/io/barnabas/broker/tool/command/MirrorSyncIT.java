@@ -178,9 +178,7 @@ class MirrorSyncIT extends OnMirrorPair {
         source.done("acl allow alice alter cluster");
         syncUntil(() -> hasAcl("alice", "guarded") && hasAcl("alice", "theirs"));
         assertFalse(hasAcl("alice", "unchosen"));
-        target.shows("mirror sync", "are not copied yet: ALLOW ALTER for User:alice");
         target.shows("assess --measure 0 --from " + source.servers(), "These principals have some: User:alice");
-        target.done("acl allow admin all cluster");
         syncUntil(() -> hasAcl("alice", "cluster"));
 
         source.done("acl remove alice read group:theirs group:both");

@@ -14,9 +14,13 @@ import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.client.MirrorAlteration.CopySettings;
 import io.barnabas.broker.text.Size;
 import io.barnabas.broker.text.Table;
+import io.barnabas.broker.tool.mirror.AccessStatements;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -32,6 +36,7 @@ public final class MirrorStartCommand {
 
     private final MirrorClusters migration;
     private final SyncReport report = new SyncReport();
+    private final List<MigrationFinding> findings = new ArrayList<>();
 
     public MirrorStartCommand(MirrorClusters migration) {
         this.migration = migration;
@@ -44,34 +49,40 @@ public final class MirrorStartCommand {
                 .or(() -> Optional.of(before.newest().sourceServers()).filter(recorded -> before.exists()))
                 .orElseThrow(() -> new IllegalArgumentException(MirrorClusters.NO_SERVERS));
         var source = migration.source(servers);
-        var metadata = source.metadata(null);
+        var metadata = source.metadata(List.of());
         checkSource(source, metadata.clusterId(), servers, before);
         var settings = new CopySettings(
                 servers,
                 options.secured(),
                 options.topics().map(TopicChoice::text).orElse(before.newest().topicPattern()),
                 options.rate().orElse(before.newest().rateBytes()));
-        var copies = plan(
-                source, new SourceTopicListing(metadata), TopicChoice.of(settings.topicPattern()), options, before);
+        var choice = TopicChoice.of(settings.topicPattern());
+        var copies = plan(source, SourceTopicListing.ofAllBrokers(source), choice, options, before);
         boolean copiesMore = !before.exists()
                 || !copies.changes().isEmpty()
                 || !settings.topicPattern().equals(before.newest().topicPattern());
+        var stated = migration.statements();
+        migration.stating(new AccessStatements(stated.allowsEveryone(), stated.superUsers(), options.withoutAcls()));
+        var permissions = new PermissionCheck(migration);
         if (copiesMore) {
-            checkAuthorizer(source, options, confirmed);
+            findings.addAll(
+                    permissions.beforeStart(source, choice, copies.changes().keySet()));
         }
-        if (!confirmed && options.secured() && !new TargetSettings(migration.target()).isSetEverywhere(CLIENT_FILE)) {
-            report.warnings()
-                    .add(
-                            "The source needs TLS or authentication, so each broker here needs a client file for it, too. Put one"
-                                    + " on each broker, and name it with \"barnabas config set broker default "
-                                    + CLIENT_FILE
-                                    + "=PATH\".");
+        var verdict = new FindingsVerdict(migration, findings);
+        // As in earlier releases, a plan only warns of what a flag can accept.
+        if (confirmed || findings.stream().anyMatch(finding -> finding.risk().isEmpty())) {
+            verdict.requireClear();
         }
+        report.warnings().addAll(verdict.open());
+        report.warnings().addAll(verdict.accepted());
+        permissions.remarks().forEach(migration.output()::say);
+        warnOfSettings(!confirmed && options.secured(), !before.exists());
         if (confirmed) {
             var start = MirrorAlteration.start(settings);
             options.replicas().ifPresent(replicas -> start.note(NewCopies.REPLICAS_NOTE, Integer.toString(replicas)));
             migration.alter(metadata.clusterId(), start);
             requireReach(before);
+            verdict.remember();
             new MirrorSync(migration, options.passwords()).with(copies, report);
         }
         tell(metadata.clusterId(), settings, copies, confirmed);
@@ -94,27 +105,36 @@ public final class MirrorStartCommand {
         }
     }
 
-    private void checkAuthorizer(Client source, StartOptions options, boolean confirmed) {
-        if (options.withoutAcls() || !AclSync.wouldExpose(source, migration.target())) {
-            return;
+    private void warnOfSettings(boolean needsClientFile, boolean isFirstStart) {
+        var here = new TargetSettings(migration.target());
+        if (needsClientFile && !here.isSetEverywhere(CLIENT_FILE)) {
+            report.warnings()
+                    .add("The source needs TLS or authentication, so each broker here needs a client file for it, too."
+                            + " Put one on each broker, and name it with \"barnabas config set broker default "
+                            + CLIENT_FILE + "=PATH\".");
         }
-        var sentence = "The source has ACLs, but this cluster enforces none, so every client here could read the copy."
-                + " Set authorizer.class.name here, or accept that with --without-acls.";
-        if (confirmed) {
-            throw SyncPhrases.refusal(sentence);
+        if (isFirstStart && here.createsTopicsAutomatically()) {
+            report.warnings()
+                    .add(
+                            "This cluster creates a topic when a client asks for it, and a topic of the source with that name can then not be copied."
+                                    + " Keep clients from topics that are not here yet, or set auto.create.topics.enable=false.");
         }
-        report.warnings().add(sentence);
+    }
+
+    private void obstacle(String sentence) {
+        findings.add(MigrationFinding.obstacle(sentence));
     }
 
     private NewCopies plan(
             Client source, SourceTopicListing originals, TopicChoice choice, StartOptions options, MirrorState before) {
         var chosen = originals.names().stream().filter(choice::matches).toList();
         if (chosen.isEmpty() && options.topics().isPresent() && !choice.isAll()) {
-            throw SyncPhrases.refusal("No topic that the source shows to its user matches \"" + choice.text()
+            obstacle("No topic that the source shows to its user matches \"" + choice.text()
                     + "\". A pattern must match" + " the whole name, as 'orders.*' does.");
         } else if (originals.names().isEmpty()) {
             report.warnings().add("The source has no topics, or its user may describe none.");
         }
+        options.topics().ifPresent(named -> findings.addAll(named.unmatched(originals.names())));
         var wanted = chosen.stream().filter(MirrorSync.isNew(before)).toList();
         var deleted =
                 chosen.stream().filter(before.deletedTopics()::containsKey).toList();
@@ -126,12 +146,12 @@ public final class MirrorStartCommand {
         var taken = MirrorSync.namesHere(migration);
         var clashes = MirrorSync.clashes(migration, wanted, taken);
         if (!clashes.isEmpty()) {
-            throw new ApiException(ErrorCode.TOPIC_ALREADY_EXISTS, MirrorSync.clash(clashes));
+            obstacle(MirrorSync.clash(clashes));
         }
         var settings = new TargetSettings(migration.target());
         var replicas = options.replicas().isPresent() ? options.replicas() : NewCopies.chosenReplicas(before);
         if (replicas.orElse(0) > settings.brokerCount()) {
-            throw SyncPhrases.refusal("This cluster has " + SyncPhrases.count(settings.brokerCount(), "broker")
+            obstacle("This cluster has " + SyncPhrases.count(settings.brokerCount(), "broker")
                     + ", too few for --replicas " + replicas.getAsInt() + ".");
         }
         var topics = wanted.stream()
@@ -140,13 +160,15 @@ public final class MirrorStartCommand {
                 .filter(Objects::nonNull)
                 .toList();
         var copies = new NewCopies(source, topics, settings, replicas, report);
-        if (!report.problems().isEmpty()) {
-            throw SyncPhrases.refusal(report.problems().get(0) + " Without them, our defaults could delete records.");
-        }
+        report.problems().forEach(problem -> obstacle(problem + " Without them, our defaults could delete records."));
         // A repeated command names the offsets that the first has used.
         Map<TopicPartition, Long> offsets = new TreeMap<>(options.fromOffsets());
         before.topics().forEach(copy -> FromOffsets.of(copy).forEach(offsets::remove));
-        FromOffsets.check(source, offsets, copies.changes().keySet(), report);
+        try {
+            FromOffsets.check(source, offsets, copies.changes().keySet(), report);
+        } catch (ApiException e) {
+            obstacle(e.getMessage());
+        }
         copies.beginAt(offsets);
         return copies;
     }

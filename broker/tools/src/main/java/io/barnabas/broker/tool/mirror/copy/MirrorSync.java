@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -61,11 +61,10 @@ public final class MirrorSync {
     private SyncReport all(TopicChoice choice, Optional<NewCopies> planned, SyncReport report) {
         var before = MirrorClusters.existing(migration.stateWithNotes());
         var source = migration.source();
-        var originals = new SourceTopicListing(source.metadata(null));
+        migration.rememberStatements();
+        var originals = SourceTopicListing.ofAllBrokers(source);
         var settings = new TargetSettings(migration.target());
-        var pattern = TopicChoice.of(before.newest().topicPattern());
         var taken = namesHere(migration);
-        var isNew = isNew(before);
         var wanted = originals.withoutCopy(before, choice);
         if (!choice.isAll()
                 && wanted.isEmpty()
@@ -73,25 +72,27 @@ public final class MirrorSync {
             throw SyncPhrases.refusal("No topic of the mirror matches \"" + choice.text() + "\".");
         }
         // Rights come first: the ACLs of a new topic may deny what a broader one allows.
-        boolean hasAcls = true;
-        if (isMirroring(before) || !taken.containsAll(wanted)) {
-            Predicate<String> follows = topic -> before.topic(topic) == null
-                    ? pattern.matches(topic) && !taken.contains(topic) && isNew.test(topic)
-                    : isMirrored(before.topic(topic));
-            hasAcls = step("ACLs", report, () -> new AclSync(migration, report).run(before, follows));
+        var held = new TreeSet<>(wanted);
+        planned.ifPresent(copies -> held.addAll(copies.changes().keySet()));
+        held.removeAll(taken);
+        if (isMirroring(before) || !held.isEmpty()) {
+            step("ACLs", report, () -> held.retainAll(new AclSync(migration, report).run(Set.copyOf(held))));
             step("Quotas", report, () -> new QuotaSync(migration, report).run(before));
         }
         step("Users", report, () -> new UserSync(migration, report).run(before, passwords));
         report.warnOfOwnUser();
-        if (hasAcls) {
-            step(
-                    "New topics",
-                    report,
-                    () -> planned.ifPresentOrElse(
-                            copies -> copies.add(migration),
-                            () -> addTopics(wanted, taken, originals, settings, before, report)));
-        } else if (!wanted.isEmpty()) {
-            report.problems().add("These new topics wait for their ACLs: " + SyncPhrases.some(wanted) + ".");
+        step("New topics", report, () -> {
+            var rest = new ArrayList<>(wanted);
+            rest.removeAll(held);
+            planned.ifPresent(copies -> {
+                copies.changes().keySet().removeAll(held);
+                rest.removeAll(copies.changes().keySet());
+                copies.add(migration);
+            });
+            addTopics(rest, taken, originals, settings, before, report);
+        });
+        if (!held.isEmpty()) {
+            report.problems().add("These new topics wait for their ACLs: " + SyncPhrases.some(held) + ".");
         }
         var copies = intactCopies(before, choice, originals, report);
         step("New partitions", report, () -> addPartitions(copies, originals, report));
@@ -174,11 +175,8 @@ public final class MirrorSync {
         if (!clashes.isEmpty()) {
             report.problems().add(clash(clashes));
         }
-        var topics = wanted.stream()
-                .filter(name -> !taken.contains(name))
-                .map(originals::get)
-                .filter(Objects::nonNull)
-                .toList();
+        var topics = originals.ready(
+                wanted.stream().filter(name -> !taken.contains(name)).toList(), report);
         new NewCopies(migration.source(), topics, settings, NewCopies.chosenReplicas(state), report).add(migration);
     }
 

@@ -1,11 +1,15 @@
 package io.barnabas.broker.tool.mirror.copy;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.client.Client;
+import io.barnabas.broker.client.RequestPortions;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ErrorCode;
@@ -34,12 +38,32 @@ public final class SourceTopicListing {
             "__(Kafka)?CruiseControl.*",
             "strimzi\\.cruisecontrol\\..*"));
 
+    /** Each answer has all partitions of the source. */
+    private static final int BROKERS_AT_ONCE = 5;
+
     private final SortedMap<String, MetadataResponseTopic> topics = new TreeMap<>();
 
     public SourceTopicListing(MetadataResponse metadata) {
         metadata.topics().stream()
                 .filter(topic -> !isInternal(topic))
                 .forEach(topic -> topics.put(topic.name(), topic));
+    }
+
+    /** Includes a topic that was just created, and that only some brokers know. */
+    public static SourceTopicListing ofAllBrokers(Client source) {
+        var first = source.metadata(null);
+        var listing = new SourceTopicListing(first);
+        var brokers = first.brokers().stream().map(broker -> broker.nodeId()).toList();
+        if (brokers.size() > 1) {
+            for (var some : RequestPortions.of(brokers, BROKERS_AT_ONCE)) {
+                source.cluster().topics(some).values().stream()
+                        .filter(answer -> Objects.equals(answer.clusterId(), first.clusterId()))
+                        .flatMap(answer -> answer.topics().stream())
+                        .filter(topic -> !isInternal(topic) && listing.get(topic.name()) == null)
+                        .forEach(topic -> listing.topics.put(topic.name(), topic));
+            }
+        }
+        return listing;
     }
 
     public static boolean isInternal(MetadataResponseTopic topic) {
@@ -71,6 +95,17 @@ public final class SourceTopicListing {
                         || topic.partitions().isEmpty()
                 ? null
                 : topic;
+    }
+
+    /** The topics that can be copied now. Each other one is a problem of the report. */
+    List<MetadataResponseTopic> ready(Collection<String> names, SyncReport report) {
+        var unready = names.stream().filter(name -> get(name) == null).toList();
+        if (!unready.isEmpty()) {
+            report.problems()
+                    .add("The source does not describe the partitions of these topics yet: " + SyncPhrases.some(unready)
+                            + ".");
+        }
+        return names.stream().map(this::get).filter(Objects::nonNull).toList();
     }
 
     /** Whether the topic of which we have a copy is still there, and not another one with its name. */

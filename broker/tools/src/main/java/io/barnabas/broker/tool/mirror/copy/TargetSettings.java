@@ -46,6 +46,10 @@ final class TargetSettings {
                 .orElse(1);
     }
 
+    boolean createsTopicsAutomatically() {
+        return values("auto.create.topics.enable").anyMatch(Boolean::parseBoolean);
+    }
+
     /** False also if the settings cannot be read. */
     boolean isSetEverywhere(String key) {
         return !brokers.isEmpty()

@@ -8,11 +8,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.tool.mirror.FenceNotes;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.ReportedOperations;
+import io.barnabas.broker.tool.mirror.access.AclCoverage;
+import io.barnabas.broker.tool.mirror.access.AuthorizerSettings;
 import io.barnabas.protocol.acl.AclBinding;
 import io.barnabas.protocol.acl.AclOperation;
+import io.barnabas.protocol.acl.ResourcePattern;
 
 /**
  * Decides which ACLs a fence needs. If the source lets everybody use a topic without ACLs, the first ACL of a topic
@@ -20,7 +24,6 @@ import io.barnabas.protocol.acl.AclOperation;
  * to everybody, so it is never made on a guess.
  */
 final class FencePlan {
-    private static final String ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
 
     private final Client source;
     private final Optional<Boolean> operatorsWord;
@@ -28,6 +31,19 @@ final class FencePlan {
     FencePlan(Client source, Optional<Boolean> operatorsWord) {
         this.source = source;
         this.operatorsWord = operatorsWord;
+    }
+
+    /** Also takes the word that the operator gave to an earlier command. */
+    FencePlan(MirrorClusters migration, Optional<Boolean> operatorsWord) {
+        this(migration.source(), operatorsWord.or(() -> migration
+                .statements()
+                .orRemembered(migration.stateWithNotes().notes())
+                .allowsEveryone()));
+    }
+
+    /** The ACLs that a fence of these topics would create at the source. Only reads. */
+    List<AclBinding> acls(Collection<String> topics) {
+        return List.copyOf(FenceNotes.acls(notes(topics)));
     }
 
     /** The notes for these topics. Only reads. */
@@ -38,9 +54,9 @@ final class FencePlan {
                     "To set a write block, the source's user needs the permission ALTER on the cluster."
                             + " Without it, use --writers-stopped.");
         }
-        var patterns = existing.stream().map(AclBinding::resource).distinct().toList();
+        var coverage = new AclCoverage(existing);
         var bare = new TreeSet<>(topics);
-        bare.removeIf(topic -> patterns.stream().anyMatch(pattern -> SourceAcls.covers(pattern, topic)));
+        bare.removeIf(topic -> coverage.covers(AclCoverage.topic(topic)));
         boolean needAllow = !bare.isEmpty() && allowsEveryone(bare);
         var notes = new TreeMap<String, String>();
         topics.forEach(topic -> notes.put(
@@ -49,28 +65,22 @@ final class FencePlan {
         return notes;
     }
 
-    /** We can see topics that have no ACL. So everybody can, or we are a super user. */
     private boolean allowsEveryone(Collection<String> bare) {
-        var rights = ReportedOperations.onCluster(source);
-        if (rights.lacks(AclOperation.CLUSTER_ACTION) || rights.lacks(AclOperation.DESCRIBE_CONFIGS)) {
-            return true;
-        }
-        var broker = source.brokerIds().stream()
-                .findFirst()
-                .map(String::valueOf)
-                .orElseThrow(() -> StepRepeater.notYet("The source names no broker."));
-        var shown = source.configs().values(ConfigAdmin.Type.BROKER, List.of(broker), ALLOW_EVERYONE);
-        if (!shown.containsKey(broker)) {
-            return operatorsWord.orElse(false);
-        }
-        return Optional.ofNullable(shown.get(broker))
-                .map(value -> Boolean.parseBoolean(value.strip()))
-                .or(() -> operatorsWord)
+        var all = new AclAdmin(source).list(AclBinding.allOn(ResourcePattern.ANY));
+        var settings = AuthorizerSettings.ofSource(source, all, operatorsWord);
+        var noAcl = "The source has no ACL for " + CutOverPhrases.topics(bare);
+        boolean isOpen = settings.allowsEveryone()
                 .orElseThrow(
                         () -> CutOverPhrases.refusal(
-                                "The source has no ACL for " + CutOverPhrases.topics(bare) + ", and hides its "
-                                        + "value of " + ALLOW_EVERYONE
+                                noAcl + ", and hides its value of " + AuthorizerSettings.ALLOW_EVERYONE
                                         + ". If it is true, the write block would lock out the readers too,"
                                         + " unless an ACL allows them first. Name the value with --allow-everyone true or false."));
+        if (isOpen && settings.foreignClass().isPresent()) {
+            throw CutOverPhrases.refusal(
+                    noAcl + ", so the write block needs an ACL that allows everybody to read. With the authorizer "
+                            + settings.foreignClass().get()
+                            + ", that may grant something new. Give the readers ACLs at the source, or use --writers-stopped.");
+        }
+        return isOpen;
     }
 }

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.AclAdmin;
+import io.barnabas.broker.tool.mirror.access.AclCoverage;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.acl.AclBinding;
 import io.barnabas.protocol.acl.AclOperation;
@@ -46,6 +47,7 @@ final class SourceAcls {
         var missing = disagreeing(needed, true);
         var toMake = missing.stream().filter(ours::contains).toList();
         if (!toMake.isEmpty()) {
+            requireStillOpen(toMake.stream().filter(AclBinding::allows).toList(), ours);
             explained(() -> {
                 admin.create(toMake);
                 return toMake;
@@ -55,6 +57,23 @@ final class SourceAcls {
         if (!missing.isEmpty()) {
             throw StepRepeater.notYet("A broker of the source does not list the write block of "
                     + missing.get(0).resource().name() + ".");
+        }
+    }
+
+    /** Days may lie between a cut-over that was killed and its repetition. */
+    private void requireStillOpen(List<AclBinding> allowing, Set<AclBinding> ours) {
+        if (allowing.isEmpty()) {
+            return;
+        }
+        var others = new AclCoverage(
+                all().stream().filter(acl -> !ours.contains(acl)).toList());
+        var closed = allowing.stream()
+                .filter(acl -> others.covers(acl.resource()))
+                .map(AclBinding::resourceName)
+                .toList();
+        if (!closed.isEmpty()) {
+            throw CutOverPhrases.refusal("The source has got ACLs for " + CutOverPhrases.topics(closed)
+                    + " since the write block was planned. Run \"barnabas mirror cancel --yes\", and cut over again.");
         }
     }
 
@@ -106,6 +125,9 @@ final class SourceAcls {
                 case SECURITY_DISABLED ->
                     CutOverPhrases.refusal(
                             "The source enforces no ACLs, so it cannot block writes. Use --writers-stopped.");
+                case UNSUPPORTED_VERSION ->
+                    CutOverPhrases.refusal(
+                            "The source offers no requests for ACLs, so it cannot block writes. Use --writers-stopped.");
                 case CLUSTER_AUTHORIZATION_FAILED ->
                     CutOverPhrases.refusal(
                             "To set or lift a write block, the source's user needs the permission ALTER on the cluster.");

@@ -74,7 +74,7 @@ final class SourceFence {
         var unfenced = topics.with(MirrorFence.NONE);
         isOfThisCommand |= unfenced.names().equals(names);
         if (!unfenced.isEmpty()) {
-            notes.putAll(new FencePlan(migration.source(), allowsEveryone).notes(unfenced.names()));
+            notes.putAll(new FencePlan(migration, allowsEveryone).notes(unfenced.names()));
             changes.send(MirrorAction.SET_FENCE, unfenced, turn, (request, topic) -> {
                 var key = FenceNotes.key(topic.name());
                 request.note(key, notes.get(key));

@@ -1,7 +1,10 @@
 package io.barnabas.broker.tool.mirror.move;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.barnabas.broker.client.HurriedClock;
 import io.barnabas.broker.client.InMemoryChannel;
@@ -17,6 +20,7 @@ import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeAclsResponse;
 import io.barnabas.protocol.message.DescribeClusterResponse;
 import io.barnabas.protocol.message.DescribeConfigsResponse;
+import io.barnabas.protocol.message.DescribeTransactionsResponse;
 import io.barnabas.protocol.message.MetadataResponse;
 import io.barnabas.protocol.message.MetadataResponse.MetadataResponseBroker;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -33,10 +37,21 @@ class FencePlanTest {
             new DescribeConfigsResponse.DescribeConfigsResult().resourceName("1");
     private int clusterRights = -1;
 
+    private String authorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    private ErrorCode withoutAcl = ErrorCode.TRANSACTIONAL_ID_NOT_FOUND;
+
     private List<AclBinding> plan(Optional<Boolean> operatorsWord) {
         InMemoryChannel channel = (broker, request) -> answer(request);
         var source = channel.client(new HurriedClock());
-        return FenceNotes.acls(new FencePlan(source, operatorsWord).notes(List.of("orders")), "orders");
+        var shown = new ArrayList<>(configs.configs());
+        shown.add(new DescribeConfigsResponse.DescribeConfigsResourceResult()
+                .name("authorizer.class.name")
+                .value(authorizer));
+        configs.configs(shown);
+        return new FencePlan(source, operatorsWord)
+                .acls(List.of("orders")).stream()
+                        .sorted(Comparator.comparing(AclBinding::operation))
+                        .toList();
     }
 
     private ApiMessage answer(ApiMessage request) {
@@ -45,6 +60,10 @@ class FencePlanTest {
             case DESCRIBE_ACLS -> acls;
             case DESCRIBE_CLUSTER -> new DescribeClusterResponse().clusterAuthorizedOperations(clusterRights);
             case DESCRIBE_CONFIGS -> new DescribeConfigsResponse().results(List.of(configs));
+            case DESCRIBE_TRANSACTIONS ->
+                new DescribeTransactionsResponse()
+                        .transactionStates(List.of(
+                                new DescribeTransactionsResponse.TransactionState().errorCode(withoutAcl.code())));
             default -> throw new AssertionError("A plan only reads: " + request);
         };
     }
@@ -102,10 +121,38 @@ class FencePlanTest {
     }
 
     @Test
-    void anOrdinaryUserWhoSeesATopicWithoutAclsProvesThatItIsOpen() {
+    void anOrdinaryUserWhoSeesATopicWithoutAclsProvesNothing() {
         sourceShows(null);
         clusterRights = (1 << AclOperation.ALTER.code()) | (1 << AclOperation.DESCRIBE.code());
-        assertAllowsAndDenies(Optional.empty());
+        assertRefuses("--allow-everyone");
+        assertDenies(Optional.of(false));
+    }
+
+    @Test
+    void aRefusalWithoutAnAclOutweighsTheOperatorsWord() {
+        sourceShows(null);
+        withoutAcl = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        assertDenies(Optional.empty());
+        assertDenies(Optional.of(true));
+    }
+
+    @Test
+    void anotherAuthorizerNeverGetsAnAllow() {
+        authorizer = "com.example.Roles";
+        assertRefuses("--allow-everyone");
+        assertDenies(Optional.of(false));
+        sourceShows("true");
+        assertRefuses("may grant something new");
+    }
+
+    @Test
+    void anAllowThatWasPlannedEarlierDoesNotOpenATopicThatHasGotAcls() {
+        sourceHas("ord", PatternType.PREFIXED, AclOperation.READ, AclPermission.ALLOW);
+        InMemoryChannel channel = (broker, request) -> answer(request);
+        var source = new SourceAcls(channel.client(new HurriedClock()));
+        var planned = Set.of(FenceNotes.allow("orders"));
+        var refusal = assertThrows(ApiException.class, () -> source.requirePresent(planned, planned));
+        assertTrue(refusal.getMessage().contains("since the write block was planned"), refusal.getMessage());
     }
 
     @Test

@@ -1,0 +1,146 @@
+package io.barnabas.broker.tool.mirror.access;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.access.PermissionDifference.Kind;
+import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclResourceType;
+
+/** Decides which ACLs this cluster should have after a sync. It changes nothing. */
+final class AclCopyPlan {
+    private final AccessSnapshot both;
+    private final Set<AclBinding> present;
+    private final Set<AclBinding> after;
+    private final List<AclBinding> leftOut = new ArrayList<>();
+    private AclSideEffects effects;
+
+    /** @param incoming the topics that are about to be copied */
+    AclCopyPlan(AccessSnapshot both, Set<String> incoming) {
+        this.both = both;
+        present = new LinkedHashSet<>(both.target().acls());
+        after = new LinkedHashSet<>(present);
+        if (both.source().listing() != ReportedAccess.Listing.COMPLETE
+                || both.target().listing() != ReportedAccess.Listing.COMPLETE) {
+            return;
+        }
+        var follows = follows(incoming);
+        after.removeIf(acl -> !both.originals().contains(acl) && follows.test(acl) && both.isImported(acl));
+        both.originals().stream().filter(follows).forEach(after::add);
+        spareTheCluster();
+        spareOwnTopics();
+        if (hasChanges()) {
+            effects = new AclSideEffects(both);
+            after.addAll(effects.denialsFor(after));
+        }
+    }
+
+    private Predicate<AclBinding> follows(Set<String> incoming) {
+        var state = both.state();
+        var pattern = TopicChoice.of(state.newest().topicPattern());
+        var deleted = state.deletedTopics();
+        Predicate<String> mayCome = topic -> pattern.matches(topic)
+                && state.topic(topic) == null
+                && !both.isOwn(topic)
+                && !deleted.containsKey(topic);
+        var topics = mayCome.or(incoming::contains).or(both::isMirrored);
+        return acl -> !AclCoverage.isOneTopic(acl.resource()) || topics.test(acl.resourceName());
+    }
+
+    /**
+     * Where everybody is allowed without ACLs, the first one on the cluster would lock out our brokers and this command.
+     * The user of the migration gets no power over a cluster whose operator has given none to anybody.
+     */
+    private void spareTheCluster() {
+        Predicate<AclBinding> onCluster = acl -> acl.resource().type() == AclResourceType.CLUSTER;
+        if (present.stream().filter(onCluster).allMatch(both::isImported)) {
+            boolean isFirst = present.stream().noneMatch(onCluster);
+            leaveOut(onCluster.and(acl ->
+                    (acl.allows() && both.isMirrorUser(acl.principal())) || (isFirst && both.mayAllowEveryoneHere())));
+        }
+    }
+
+    /** The user of the migration may read all of the source, and has no business with what else is here. */
+    private void spareOwnTopics() {
+        var ofUser = new AclCoverage(after.stream()
+                .filter(acl -> acl.allows() && both.isMirrorUser(acl.principal()))
+                .toList());
+        if (both.topicsHere().stream()
+                .filter(both::isOwn)
+                .map(AclCoverage::topic)
+                .anyMatch(ofUser::covers)) {
+            leaveOut(acl ->
+                    acl.allows() && both.isMirrorUser(acl.principal()) && !AclCoverage.isOneName(acl.resource()));
+        }
+    }
+
+    private void leaveOut(Predicate<AclBinding> test) {
+        var acls = toCreate().filter(test).toList();
+        acls.forEach(after::remove);
+        leftOut.addAll(acls);
+    }
+
+    /** ACLs of the source that are not copied: some on the cluster, and some of the user of the migration. */
+    List<AclBinding> leftOut() {
+        return leftOut;
+    }
+
+    Set<AclBinding> after() {
+        return after;
+    }
+
+    boolean hasChanges() {
+        return !after.equals(present);
+    }
+
+    Stream<AclBinding> toCreate() {
+        return after.stream().filter(acl -> !present.contains(acl));
+    }
+
+    Stream<AclBinding> toDelete() {
+        return present.stream().filter(acl -> !after.contains(acl));
+    }
+
+    List<PermissionDifference> sideEffects() {
+        return hasChanges() ? effects.of(after) : List.of();
+    }
+
+    /** Takes back at least one change for each of these side effects. That may cause others. */
+    void avoid(Collection<PermissionDifference> unwanted) {
+        var changes = new AclCoverage(Stream.concat(toCreate(), toDelete()).toList());
+        for (var effect : unwanted) {
+            var principals = effect.grants().stream()
+                    .map(ExcessPermissions.Grant::principal)
+                    .collect(Collectors.toSet());
+            var causes = changes.of(effect.resource())
+                    .filter(acl ->
+                            principals.contains(acl.principal()) && widens(acl) == (effect.kind() != Kind.CLOSED_HERE))
+                    .toList();
+            (causes.isEmpty() ? changes.of(effect.resource()) : causes.stream()).forEach(this::takeBack);
+        }
+    }
+
+    /** Keeps only the changes that take permissions away. */
+    void grantNothing() {
+        Stream.concat(toCreate(), toDelete()).filter(this::widens).toList().forEach(this::takeBack);
+    }
+
+    private boolean widens(AclBinding change) {
+        return change.allows() != present.contains(change);
+    }
+
+    private void takeBack(AclBinding change) {
+        if (present.contains(change)) {
+            after.add(change);
+        } else {
+            after.remove(change);
+        }
+    }
+}
