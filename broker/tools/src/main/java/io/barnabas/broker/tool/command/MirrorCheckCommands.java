@@ -16,7 +16,7 @@ final class MirrorCheckCommands {
     static final List<Command> MIRROR = List.of(new Command(
             "mirror verify",
             "",
-            "Compares the copy with the source, and names the first difference. The exit code is 2 if there is one.",
+            "Compares the copy with the source, and lists the differences. The exit code is 2 if there is one.",
             parser -> {
                 parser.accepts(FULL, "compares all records, not only samples");
                 MirrorCall.declareTopics(parser);

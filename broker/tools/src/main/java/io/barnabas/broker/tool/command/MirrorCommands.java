@@ -44,7 +44,7 @@ final class MirrorCommands {
             new Command(
                     "mirror status",
                     "",
-                    "Shows the lag and the time left. Its exit code is 2 if a topic has stopped, or was written at the source after its cut-over.",
+                    "Shows the lag and the time left. Its exit code is 2 if the sync fails, or something at the source does not get here.",
                     MirrorCommands::statusOptions,
                     MirrorCommands::status));
 
@@ -64,7 +64,7 @@ final class MirrorCommands {
             new Command(
                     "mirror finish",
                     "",
-                    "Forgets the source, and the way back to it.",
+                    "Checks the source for late writes and commits. Then forgets it, and the way back to it.",
                     parser -> {
                         MirrorCall.declare(parser);
                         MirrorCall.declareYes(parser);

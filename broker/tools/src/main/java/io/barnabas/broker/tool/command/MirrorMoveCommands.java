@@ -10,6 +10,8 @@ import io.barnabas.broker.tool.mirror.move.CancelCommand;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
 import io.barnabas.broker.tool.mirror.move.DetachCommand;
+import io.barnabas.broker.tool.mirror.move.FetchLateCommand;
+import io.barnabas.broker.tool.mirror.move.StopSignal;
 import io.barnabas.broker.tool.mirror.move.WriterExclusion;
 import joptsimple.OptionParser;
 
@@ -20,6 +22,7 @@ final class MirrorMoveCommands {
     private static final String FORCE = "force";
     private static final String TIMEOUT = "timeout";
     private static final String PRODUCERS_RESTARTED = "producers-restarted";
+    private static final String QUIET_TIME = "quiet-time";
     private static final String KEEP_OFFSETS = "keep-offsets";
 
     static final List<Command> ALL = List.of(
@@ -29,6 +32,12 @@ final class MirrorMoveCommands {
                     "Moves mirrored topics here for good, once their copy is complete and the source is quiet.",
                     MirrorMoveCommands::cutOverOptions,
                     MirrorMoveCommands::cutOver),
+            new Command(
+                    "mirror fetch-late",
+                    "",
+                    "Brings here what was written and committed at the source after the cut-over. Late records get new offsets.",
+                    MirrorMoveCommands::waitingOptions,
+                    MirrorMoveCommands::fetchLate),
             new Command(
                     "mirror cancel",
                     "",
@@ -80,6 +89,11 @@ final class MirrorMoveCommands {
         parser.accepts(FORCE, "moves the copy as it is, because the source is lost; records may be missing");
         parser.accepts(
                 PRODUCERS_RESTARTED, "confirms that this cluster's producers have restarted since the mirror began");
+        parser.accepts(
+                        QUIET_TIME,
+                        "applications count as stopped after so long without a write or a commit; if not given, it asks at a terminal, and else waits 10 s or more")
+                .withRequiredArg()
+                .describedAs("SECONDS");
         parser.accepts(KEEP_OFFSETS, "a group that has read further here goes on from there; can be repeated")
                 .withRequiredArg()
                 .describedAs("GROUP");
@@ -93,8 +107,30 @@ final class MirrorMoveCommands {
                     timeoutMs(call),
                     call.has(PRODUCERS_RESTARTED),
                     mirror.statements().allowsEveryone(),
-                    Set.copyOf(call.values(KEEP_OFFSETS)));
-            new CutOver(mirror.migration()).run(options, mirror.isConfirmed());
+                    Set.copyOf(call.values(KEEP_OFFSETS)),
+                    stopSignal(call));
+            if (!new CutOver(mirror.migration()).run(options, mirror.isConfirmed())) {
+                call.endWith(MirrorCall.NO);
+            }
+        });
+    }
+
+    private static StopSignal stopSignal(Call call) {
+        var seconds = call.number(QUIET_TIME);
+        if (seconds.orElse(1) < 1) {
+            throw new IllegalArgumentException("--" + QUIET_TIME + " needs at least 1 second.");
+        }
+        // bin/barnabas sets this if the standard input is a terminal.
+        boolean canAsk = call.streams().progress() && Boolean.getBoolean("barnabas.keyboard");
+        return seconds.map(time -> StopSignal.quietFor(time * 1_000L))
+                .orElse(canAsk ? StopSignal.confirmedBy(new StopQuestion(call.streams())) : StopSignal.OBSERVED);
+    }
+
+    private static void fetchLate(Call call) {
+        run(call, mirror -> {
+            if (!new FetchLateCommand(mirror.migration(), timeoutMs(call)).run(mirror.topics(), mirror.isConfirmed())) {
+                call.endWith(MirrorCall.NO);
+            }
         });
     }
 

@@ -7,6 +7,8 @@ import java.util.stream.Stream;
 public enum MigrationRisk {
     /** The source deleted records before they were copied. */
     MISSED_RECORDS,
+    /** The source removed the end of a transaction before it was copied, so its outcome here may be wrong. */
+    ABORTED_RECORDS,
     /** The source got records after their topic had moved. */
     LATE_RECORDS,
     /** A group committed at the source after its topic had moved. */

@@ -57,7 +57,7 @@ public final class MirrorClusters {
         return this;
     }
 
-    boolean accepts(MigrationRisk risk) {
+    public boolean accepts(MigrationRisk risk) {
         return acceptedRisks.contains(risk);
     }
 

@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.text.Size;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
+import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
-import io.barnabas.broker.tool.mirror.copy.SourceTopicListing;
+import io.barnabas.broker.tool.mirror.access.PermissionCheck;
+import io.barnabas.broker.tool.mirror.copy.LastSync;
+import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
@@ -32,7 +35,9 @@ public final class VerifyCommand {
     /** Prints the result, and returns whether there is no difference. */
     public boolean run(TopicChoice choice, VerificationDepth depth) {
         var state = MirrorClusters.existing(migration.stateWithNotes());
-        var missing = new SourceTopicListing(migration.source().metadata(null)).withoutCopy(state, choice);
+        var audit = new MigrationAudit(migration, state, choice);
+        var originals = audit.originals();
+        var missing = originals.withoutCopy(state, choice);
         var topics = state.topics().stream()
                 .filter(topic -> choice.matches(topic.name()))
                 .toList();
@@ -43,64 +48,63 @@ public final class VerifyCommand {
                             ? "The mirror has no topics yet."
                             : "No topic of the mirror matches " + choice.text() + ".");
         }
-        var groups = new GroupComparison(migration, names(topics, LogBoundsComparison::isMirrored));
+        var followed = names(topics, topic -> LogBoundsComparison.isMirrored(topic) && originals.hasOriginalOf(topic));
+        var groups = new GroupComparison(migration, followed);
         var verification = new RecordVerification(migration);
         var findings = new FirstDifferences();
-        verification.run(names(topics, topic -> true), depth).ifPresent(findings::add);
+        var others = new FirstDifferences();
+        verification.all(names(topics, topic -> true), depth).forEach(findings::add);
+        topics.stream()
+                .filter(topic -> topic.state() == MirrorTopicState.STOPPED.code())
+                .forEach(topic ->
+                        others.add(CopyDifference.of(topic.name(), "Its copy has stopped. " + topic.reason())));
+        for (var late : audit.lateRecords(audit.movedWithOriginal(originals))) {
+            if (!migration.accepts(MigrationRisk.LATE_RECORDS)) {
+                others.add(CopyDifference.at(
+                        late.place(),
+                        late.from(),
+                        "The topic has moved there, but the source goes on to " + late.to() + "."));
+            }
+        }
+        missing.forEach(name -> others.add(
+                CopyDifference.of(name, "It has no copy. \"barnabas mirror sync\" makes one, or says why it cannot.")));
+        ConfigComparison.run(migration, followed, others);
+        groups.run(others);
+
+        var risks = new ArrayList<>(audit.missedRecords());
+        risks.addAll(audit.lateChanges(originals));
+        risks.addAll(choice.unmatched(Stream.concat(names(topics, topic -> true).stream(), missing.stream())
+                .toList()));
+        LastSync.failure(state).ifPresent(risks::add);
+        if (!followed.isEmpty()) {
+            risks.addAll(new PermissionCheck(migration).now(new TreeSet<>(followed)));
+        }
+        var verdict = new FindingsVerdict(migration, risks);
         // A wrong record matters more than anything that a sync can mend.
-        if (findings.first().isEmpty()) {
-            compareEnds(topics, findings);
-            missing.forEach(name -> findings.add(CopyDifference.of(
-                    name, "It has no copy. \"barnabas mirror sync\" makes one, or says why it cannot.")));
-        }
-        if (findings.first().isEmpty()) {
-            ConfigComparison.run(migration, names(topics, LogBoundsComparison::isMirrored), findings);
-            groups.run(findings);
-        }
-        show(topics, depth, verification.tally(), findings.first(), groups);
-        return findings.first().isEmpty();
+        var differences = Stream.concat(findings.all().stream(), others.all().stream())
+                .limit(FirstDifferences.MOST)
+                .toList();
+        show(topics, depth, verification.tally(), differences, groups, verdict);
+        return differences.isEmpty() && verdict.isClear();
     }
 
     private static List<String> names(List<MirrorTopic> topics, Predicate<MirrorTopic> kind) {
         return topics.stream().filter(kind).map(MirrorTopic::name).toList();
     }
 
-    /** Finds records of the source that the copy will never get. */
-    private void compareEnds(List<MirrorTopic> topics, FirstDifferences findings) {
-        Map<String, MirrorTopic> moved = new TreeMap<>();
-        for (var topic : topics) {
-            var state = MirrorTopicState.of(topic.state());
-            if (state == MirrorTopicState.STOPPED) {
-                findings.add(CopyDifference.of(topic.name(), "Its copy has stopped. " + topic.reason()));
-            } else if (state == MirrorTopicState.MOVED) {
-                moved.put(topic.name(), topic);
-            }
-        }
-        migration
-                .source()
-                .partitions()
-                .bounds(moved.keySet(), LogBound.HIGH_WATERMARK)
-                .forEach((place, end) -> {
-                    long movedAt = Math.max(
-                            0, LogBoundsComparison.at(moved.get(place.topic()).movedAtOffsets(), place));
-                    if (end > movedAt) {
-                        findings.add(CopyDifference.at(
-                                place, movedAt, "The topic has moved there, but the source goes on to " + end + "."));
-                    }
-                });
-    }
-
     private void show(
             List<MirrorTopic> topics,
             VerificationDepth depth,
             VerificationProgress tally,
-            Optional<CopyDifference> difference,
-            GroupComparison groups) {
+            List<CopyDifference> differences,
+            GroupComparison groups,
+            FindingsVerdict verdict) {
+        boolean isEqual = differences.isEmpty() && verdict.isClear();
         var following = groups.following();
         var reach = new VerifiedOffsetsReport(topics);
         int partitions = topics.stream().mapToInt(MirrorTopic::partitionCount).sum();
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("equal", difference.isEmpty());
+        json.put("equal", isEqual);
         json.put("full", depth == VerificationDepth.FULL);
         json.put("topics", topics.size());
         json.put("partitions", partitions);
@@ -111,7 +115,9 @@ public final class VerifyCommand {
         json.put("uncopiedOffsets", tally.uncopied());
         json.put("groupsBehind", following);
         json.put("refusedGroups", groups.refused());
-        json.put("difference", difference.map(VerifyCommand::json).orElse(null));
+        json.put("difference", differences.isEmpty() ? null : json(differences.get(0)));
+        json.put("differences", differences.stream().map(VerifyCommand::json).toList());
+        json.put("problems", verdict.open());
 
         var lines = new ArrayList<String>();
         lines.add("Compared " + count(tally.offsets(), "offset") + " (" + new Size(tally.bytes()) + ") in "
@@ -128,7 +134,15 @@ public final class VerifyCommand {
             lines.add("The offsets of " + count(following.size(), "group") + " still change at the source, or are ahead"
                     + " of the copy. A cut-over copies them.");
         }
-        lines.add(difference.map(CopyDifference::sentence).orElseGet(() -> reach.verdict(depth)));
+        lines.addAll(verdict.accepted());
+        differences.forEach(difference -> lines.add(difference.sentence()));
+        if (differences.size() == FirstDifferences.MOST) {
+            lines.add("The list ends after " + FirstDifferences.MOST + " differences.");
+        }
+        lines.addAll(verdict.open());
+        if (isEqual) {
+            lines.add(reach.verdict(depth));
+        }
         migration.output().result(json, lines);
     }
 

@@ -7,14 +7,16 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 import io.barnabas.broker.client.MirrorAlteration;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
-/** {@code barnabas mirror finish}: forgets the source. It needs no source, and changes none. */
+/** {@code barnabas mirror finish}: forgets the source. After that, nobody would report what only the source has. */
 public final class MirrorFinishCommand {
     private final MirrorClusters migration;
 
@@ -24,7 +26,7 @@ public final class MirrorFinishCommand {
 
     /** Throws ApiException if it refuses. */
     public void run(boolean confirmed) {
-        var state = migration.state();
+        var state = migration.stateWithNotes();
         if (!state.exists()) {
             tell(state, true, List.of(), "This cluster has no mirror.");
             return;
@@ -48,6 +50,14 @@ public final class MirrorFinishCommand {
                     + " \"barnabas topic delete\", or begin again with \"barnabas mirror recopy\".");
         }
         var warnings = warnings(state);
+        // Without a moved topic, the operator gives up, and the applications stay at the source.
+        if (!names(state, topic -> topic.state() == MirrorTopicState.MOVED.code())
+                .isEmpty()) {
+            var verdict =
+                    new FindingsVerdict(migration, new MigrationAudit(migration, state, TopicChoice.ALL).atSource());
+            verdict.requireClear();
+            warnings.addAll(verdict.accepted());
+        }
         warnings.forEach(migration.output()::warn);
         var what = "the source " + state.newest().sourceClusterId() + ", and the way back to it.";
         if (confirmed) {
@@ -65,10 +75,6 @@ public final class MirrorFinishCommand {
 
     private static List<String> warnings(MirrorState state) {
         List<String> warnings = new ArrayList<>();
-        warn(
-                warnings,
-                names(state, topic -> TopicProgress.of(state, topic).lateRecords() > 0),
-                "The source got records after these topics had moved, which are not here");
         warn(
                 warnings,
                 names(state, MirrorFinishCommand::isFenced),

@@ -1,26 +1,36 @@
 package io.barnabas.broker.tool.mirror.copy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
-/** {@code barnabas mirror status}. It asks only our brokers, so it also works when the source is lost. */
+/** {@code barnabas mirror status}. The progress comes from our brokers, so it also shows when the source is lost. */
 public final class MirrorStatusCommand {
     private static final long INTERVAL_MS = 2_000;
 
+    /** A look at the source reads the offsets of all groups. */
+    private static final long SOURCE_INTERVAL_MS = 10_000;
+
     private final MirrorClusters migration;
+    private List<MigrationFinding> atSource = List.of();
+    private long sourceDueMs;
 
     public MirrorStatusCommand(MirrorClusters migration) {
         this.migration = migration;
     }
 
-    /** Prints the state. Returns false if a topic has stopped, or has got records at the source after it moved. */
+    /** Prints the state. Returns false if a topic has stopped, or something is missing here. */
     public boolean show(TopicChoice choice) {
         return look(choice)
                 .map(report -> {
@@ -61,6 +71,20 @@ public final class MirrorStatusCommand {
         return true;
     }
 
+    private List<MigrationFinding> findings(MirrorState state, TopicChoice choice) {
+        var audit = new MigrationAudit(migration, state, choice);
+        if (migration.clock().nowMs() >= sourceDueMs) {
+            atSource = audit.atSource();
+            sourceDueMs = migration.clock().nowMs() + SOURCE_INTERVAL_MS;
+        }
+        var findings = new ArrayList<>(atSource);
+        findings.addAll(audit.missedRecords());
+        findings.addAll(
+                choice.unmatched(state.topics().stream().map(MirrorTopic::name).toList()));
+        LastSync.failure(state).ifPresent(findings::add);
+        return findings;
+    }
+
     private Optional<StatusReport> look(TopicChoice choice) {
         var state = migration.stateWithNotes();
         if (!state.exists()) {
@@ -71,8 +95,9 @@ public final class MirrorStatusCommand {
                             List.of("This cluster has no mirror. \"barnabas mirror start\" begins one."));
             return Optional.empty();
         }
-        var report = new StatusReport(state, choice);
-        if (report.isEmpty() && !choice.isAll()) {
+        var verdict = new FindingsVerdict(migration, findings(state, choice));
+        var report = new StatusReport(state, choice, verdict.open(), verdict.accepted());
+        if (report.isEmpty() && !choice.isAll() && atSource.isEmpty()) {
             throw SyncPhrases.refusal("No topic of the mirror matches \"" + choice.text() + "\".");
         }
         return Optional.of(report);

@@ -155,7 +155,7 @@ public final class MirrorSync {
                 .toList();
     }
 
-    static Set<String> namesHere(MirrorClusters migration) {
+    public static Set<String> namesHere(MirrorClusters migration) {
         return migration.target().metadata(null).topics().stream()
                 .map(MetadataResponseTopic::name)
                 .collect(Collectors.toSet());
@@ -181,14 +181,14 @@ public final class MirrorSync {
     }
 
     /** The names that other topics have here. Another command may have added some to the mirror just now. */
-    static List<String> clashes(MirrorClusters migration, List<String> wanted, Set<String> taken) {
+    public static List<String> clashes(MirrorClusters migration, List<String> wanted, Set<String> taken) {
         var state = migration.state();
         return wanted.stream()
                 .filter(name -> taken.contains(name) && state.topic(name) == null)
                 .toList();
     }
 
-    static String clash(List<String> names) {
+    public static String clash(List<String> names) {
         return "These topics of the source exist here already: " + SyncPhrases.some(names)
                 + ". Delete them here, or leave them out with \"barnabas mirror start --topics\".";
     }

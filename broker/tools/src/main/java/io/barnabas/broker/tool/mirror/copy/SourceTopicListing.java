@@ -109,7 +109,7 @@ public final class SourceTopicListing {
     }
 
     /** Whether the topic of which we have a copy is still there, and not another one with its name. */
-    boolean hasOriginalOf(MirrorTopic copy) {
+    public boolean hasOriginalOf(MirrorTopic copy) {
         var topic = get(copy.name());
         return topic != null
                 && topic.partitions().size() >= copy.partitionCount()

@@ -23,8 +23,13 @@ final class StatusReport {
     private final DescribeMirrorResponse mirror;
     private final List<TopicProgress> topics;
     private final List<TopicProgress> copying;
+    private final List<String> problems;
+    private final List<String> accepted;
 
-    StatusReport(MirrorState state, TopicChoice choice) {
+    /** The problems and what the operator has accepted are sentences of a {@link MigrationAudit}. */
+    StatusReport(MirrorState state, TopicChoice choice, List<String> problems, List<String> accepted) {
+        this.problems = problems;
+        this.accepted = accepted;
         this.state = state;
         mirror = state.newest();
         topics = state.topics().stream()
@@ -38,9 +43,9 @@ final class StatusReport {
         return topics.isEmpty();
     }
 
-    /** Whether no topic has stopped, and none has got records at the source after it moved. */
+    /** Whether no topic has stopped, and nothing is missing that the copy would not get. */
     boolean isWell() {
-        return topics.stream().noneMatch(topic -> topic.state() == MirrorTopicState.STOPPED || topic.lateRecords() > 0);
+        return problems.isEmpty() && topics.stream().noneMatch(topic -> topic.state() == MirrorTopicState.STOPPED);
     }
 
     private Long lagRecords() {
@@ -68,6 +73,13 @@ final class StatusReport {
 
     /** One line about all topics. */
     String summary() {
+        return progress()
+                + (problems.isEmpty()
+                        ? ""
+                        : " Not all is well: " + SyncPhrases.count(problems.size(), "problem") + ".");
+    }
+
+    private String progress() {
         var states = topics.stream()
                 .collect(Collectors.groupingBy(TopicProgress::stateName, TreeMap::new, Collectors.counting()));
         var line = SyncPhrases.count(topics.size(), "topic") + (topics.isEmpty() ? "" : ": ")
@@ -107,6 +119,8 @@ final class StatusReport {
         }
         waiting.forEach((why, names) -> remarks.add("The copy of " + SyncPhrases.some(names) + " waits: " + why));
         LastSync.heldBack(state).ifPresent(remarks::add);
+        remarks.addAll(accepted);
+        remarks.addAll(problems);
         return remarks;
     }
 
@@ -115,15 +129,6 @@ final class StatusReport {
         List<String> remarks = new ArrayList<>();
         if (progress.state() == MirrorTopicState.STOPPED) {
             remarks.add(topic.name() + " has stopped, and keeps its records: " + topic.reason());
-        }
-        if (progress.lateRecords() > 0) {
-            remarks.add(topic.name() + " has got " + SyncPhrases.count(progress.lateRecords(), "record")
-                    + " at the source after it moved."
-                    + " They are not here. Find the producer that still writes there.");
-        }
-        if (progress.skippedRecords() > 0) {
-            remarks.add(topic.name() + " lacks " + SyncPhrases.count(progress.skippedRecords(), "record")
-                    + " that the source deleted before they were copied.");
         }
         if (progress.withoutLeader() > 0) {
             remarks.add(topic.name() + " has " + SyncPhrases.count(progress.withoutLeader(), "partition")
@@ -195,6 +200,7 @@ final class StatusReport {
         }
         json.put("topics", rows);
         json.put("remarks", remarks());
+        json.put("problems", problems);
         return json;
     }
 }

@@ -23,7 +23,7 @@ public final class SyncPhrases {
                 + (names.size() > MOST_NAMES ? " and " + (names.size() - MOST_NAMES) + " more" : "");
     }
 
-    static String duration(long seconds) {
+    public static String duration(long seconds) {
         if (seconds < 120) {
             return seconds + " s";
         }

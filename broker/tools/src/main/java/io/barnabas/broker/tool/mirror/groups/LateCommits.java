@@ -53,6 +53,15 @@ public final class LateCommits {
      * @return what it cannot mend. {@link #find} goes on reporting that, so it is never lost with a killed command
      */
     public List<MigrationFinding> fetch(Collection<MirrorTopic> moved, boolean confirmed) {
+        return fetch(moved, confirmed, true);
+    }
+
+    /** What {@link #fetch} would return. It neither changes nor says anything. */
+    public List<MigrationFinding> unmendable(Collection<MirrorTopic> moved) {
+        return fetch(moved, false, false);
+    }
+
+    private List<MigrationFinding> fetch(Collection<MirrorTopic> moved, boolean confirmed, boolean tells) {
         if (moved.isEmpty()) {
             return List.of();
         }
@@ -73,7 +82,9 @@ public final class LateCommits {
             search.notes().save(migration);
         }
         changes.keySet().removeAll(failed.keySet());
-        say(changes, confirmed);
+        if (tells) {
+            say(changes, confirmed);
+        }
         return findings;
     }
 

@@ -43,7 +43,8 @@ final class CopyConditions {
             long stable = topics.led(place).lastStable();
             if (!Objects.equals(ours, ends.get(place))) {
                 throw StepRepeater.notYet(
-                        place + " ends at " + ours + " here, but at " + ends.get(place) + " at the source.");
+                        place + " ends at " + ours + " here, but ended at " + ends.get(place)
+                                + " at the source a moment ago, so a producer still writes there, or the source has lost records.");
             }
             if (stable < ours) {
                 throw StepRepeater.notYet("The copy of " + place + " has a transaction from offset " + stable

@@ -1,22 +1,21 @@
 package io.barnabas.broker.tool.mirror.move;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.function.Supplier;
 
-import io.barnabas.broker.client.PendingOffsets;
 import io.barnabas.broker.tool.mirror.CommandOutput;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.HaltReason;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
-import io.barnabas.broker.tool.mirror.MirrorState;
-import io.barnabas.broker.tool.mirror.TopicChoice;
-import io.barnabas.broker.tool.mirror.copy.GroupOffsetsSnapshot;
+import io.barnabas.broker.tool.mirror.copy.LastSync;
+import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.protocol.ApiException;
-import io.barnabas.protocol.message.DescribeMirrorResponse;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorFence;
@@ -24,7 +23,14 @@ import io.barnabas.protocol.mirror.MirrorTopicState;
 
 /** {@code mirror cut-over}: ends the copy of topics, and lets producers write here. */
 public final class CutOver {
+    /** After a preparation that took longer, the command looks for obstacles again. */
+    private static final long PLAN_LIFE_MS = 10_000;
+
+    private static final long ANSWER_LOOK_MS = 100;
+
     private final MirrorClusters migration;
+    private final SourceActivity activity;
+    private final Set<String> warnings = new HashSet<>();
     private final CommandOutput output;
 
     /** When the source became quiet, and when the fence took effect. Empty if this command did not see it happen. */
@@ -35,31 +41,40 @@ public final class CutOver {
     public CutOver(MirrorClusters migration) {
         this.migration = migration;
         this.output = migration.output();
+        this.activity = new SourceActivity(migration);
     }
 
-    /** Throws an ApiException with a sentence if the topics have not moved, or are not writable yet. */
-    public void run(CutOverOptions options, boolean confirmed) {
+    /**
+     * Throws an ApiException with a sentence if the topics have not moved, or are not writable yet.
+     *
+     * @return false if they have moved, but the source has got more since
+     */
+    public boolean run(CutOverOptions options, boolean confirmed) {
         var waiting = new StepRepeater(migration, options.timeoutMs());
-        var chosen = ChosenTopics.of(migration.stateWithNotes(), options.topics());
-        var toMove = toMove(chosen, options);
+        // A wrong address of this cluster is no reason to wait.
+        MirrorClusters.existing(migration.state());
+        var plan = waiting.get(() -> new CutOverPlan(migration, options));
+        var toMove = plan.toMove();
         boolean isForced = options.writers() == WriterExclusion.LOST;
-        if (!toMove.isEmpty()) {
-            requireNewProducers(chosen.state(), options);
-            warnBeforehand(toMove, options, waiting);
+        boolean needsSource = !isForced && !toMove.isEmpty();
+        var findings = new ArrayList<>(plan.findings());
+        if (needsSource && !confirmed) {
+            // A cut-over that runs tries the sync itself.
+            LastSync.failure(toMove.state()).ifPresent(findings::add);
         }
+        plan.warnings().forEach(this::warnOnce);
+        var verdict = new FindingsVerdict(migration, findings);
+        verdict.requireClear();
+        verdict.accepted().forEach(this::warnOnce);
+
         var json = new LinkedHashMap<String, Object>();
-        if (!isForced && !toMove.isEmpty()) {
-            var offsets =
-                    waiting.get(() -> new GroupOffsetsSnapshot(migration, toMove.names(), PendingOffsets.TAKE_OLD));
-            var warnings =
-                    waiting.get(() -> new GroupHandover(migration, options.keptGroups()).requireDecided(offsets));
-            // A cut-over that runs says this with its result.
-            if (!confirmed) {
-                warnings.forEach(output::warn);
-            }
-            json.put("refusedGroups", offsets.refused());
+        if (needsSource) {
+            json.put("refusedGroups", plan.refusedGroups());
+            json.put("newSourceAcls", plan.newAcls());
+            waiting.until(() -> activity.recall(toMove.names()));
+            announce(plan, options.stop());
         }
-        if (isForced || !chosen.where(MirrorTopic::forced).isEmpty()) {
+        if (isForced || !plan.chosen().where(MirrorTopic::forced).isEmpty()) {
             var losses = new PossibleLosses(toMove.where(topic -> isForced));
             losses.sentences().forEach(output::warn);
             // Once a topic has moved, nobody knows any more how far the source had come.
@@ -68,73 +83,53 @@ public final class CutOver {
         if (!confirmed) {
             json.put("wouldMove", List.copyOf(toMove.names()));
             output.result(json, plan(toMove, options));
-            return;
+            return true;
         }
-        Supplier<ChosenTopics> look = () -> toMove(ChosenTopics.of(migration.state(), options.topics()), options);
+        waiting.until(verdict::remember);
+        return carryOut(options, waiting, toMove.isEmpty(), json);
+    }
+
+    private boolean carryOut(CutOverOptions options, StepRepeater waiting, boolean hadMoved, Map<String, Object> json) {
+        Supplier<ChosenTopics> look = () -> {
+            var chosen = ChosenTopics.of(migration.state(), options.topics());
+            new FindingsVerdict(migration, CutOverPlan.unfit(chosen, options)).requireClear();
+            return chosen.in(MirrorTopicState.COPYING, MirrorTopicState.STOPPED);
+        };
+        boolean isForced = options.writers() == WriterExclusion.LOST;
         var times = Times.UNKNOWN;
         if (isForced) {
             force(waiting, look);
-        } else if (!toMove.isEmpty()) {
+        } else if (!hadMoved) {
             times = move(options, waiting, look);
         }
         var moved = open(options, waiting, json);
-        report(moved, toMove.isEmpty(), times, json);
+        // Applications wait, so the source is asked again only if the last look at it is not fresh.
+        boolean isFresh = !hadMoved && activity.sinceLookMs() < StopSignal.SETTLING_MS;
+        var late = waiting.get(() -> new FindingsVerdict(
+                migration,
+                isForced || isFresh
+                        ? List.of()
+                        : new MigrationAudit(migration, migration.stateWithNotes(), options.topics()).atSource()));
+        json.put("problems", late.open());
+        report(moved, hadMoved, times, late.open(), json);
+        return late.isClear();
     }
 
-    /** Those that have still to move. Applications would switch for all, so none is left out in silence. */
-    private static ChosenTopics toMove(ChosenTopics chosen, CutOverOptions options) {
-        var changed = chosen.in(MirrorTopicState.DETACHED, MirrorTopicState.CLOSED, MirrorTopicState.RETURNED);
-        if (!changed.isEmpty()) {
-            throw CutOverPhrases.refusal(
-                    "No longer a copy of the source, after a rehearsal or the way back: " + changed.words()
-                            + ". Copy them anew with \"barnabas mirror recopy\", or leave them out with --topics.");
-        }
-        var stopped = chosen.in(MirrorTopicState.STOPPED);
-        if (!stopped.isEmpty() && options.writers() != WriterExclusion.LOST) {
-            var first = stopped.topics().get(0);
-            throw CutOverPhrases.refusal("The copy of " + first.name() + " has stopped. " + first.reason()
-                    + " Copy it anew with \"barnabas mirror recopy\", leave it out with --topics, or use --force.");
-        }
-        return chosen.in(MirrorTopicState.COPYING, MirrorTopicState.STOPPED);
-    }
-
-    private static void requireNewProducers(MirrorState state, CutOverOptions options) {
-        if (state.newest().hadProducers() && !options.producersRestarted()) {
-            throw CutOverPhrases.refusal(
-                    "This cluster had producers before the mirror began. One that still runs may have the "
-                            + "id of a copied producer, and its records would be dropped as duplicates. Restart them, and "
-                            + "confirm that with --producers-restarted.");
+    private void warnOnce(String sentence) {
+        if (warnings.add(sentence)) {
+            output.warn(sentence);
         }
     }
 
-    private void warnBeforehand(ChosenTopics topics, CutOverOptions options, StepRepeater waiting) {
-        var state = topics.state();
-        for (var place : topics.places()) {
-            state.led(place.topic(), place.partition())
-                    .filter(led -> led.skippedRecords() > 0)
-                    .ifPresent(led ->
-                            output.warn("The source deleted " + CutOverPhrases.count(led.skippedRecords(), "record")
-                                    + " of " + place + " before we could copy them."));
+    private void announce(CutOverPlan plan, StopSignal stop) {
+        plan.newAcls().forEach(acl -> output.say("The write block needs this new ACL at the source: " + acl));
+        plan.remarks().forEach(output::say);
+        activity.lately().forEach(output::say);
+        if (stop.outwaitsGaps()) {
+            long waitMs = Math.max(stop.quietMs(), activity.longestWaitMs());
+            output.say("Applications count as stopped after about " + waitMs / 1_000 + " s without a write or a commit."
+                    + " --quiet-time sets another time.");
         }
-        if (options.writers() == WriterExclusion.LOST) {
-            if (state.brokers().values().stream().anyMatch(DescribeMirrorResponse::sourceReached)) {
-                output.warn("Our brokers last found the source running. Nothing keeps its producers from writing.");
-            }
-            return;
-        }
-        var unfenced = topics.with(MirrorFence.NONE).names();
-        if (options.writers() == WriterExclusion.FENCED && !unfenced.isEmpty()) {
-            // Refuses a fence that cannot be made, before the long comparison.
-            waiting.until(() -> new FencePlan(migration.source(), options.allowsEveryone()).notes(unfenced));
-        }
-        var moved = new ChosenTopics(state, state.topics())
-                .in(MirrorTopicState.MOVED)
-                .names();
-        var mirrored = TopicChoice.of(state.newest().topicPattern());
-        Predicate<String> stays = topic -> !moved.contains(topic)
-                && !(mirrored.matches(topic) && options.topics().matches(topic));
-        waiting.get(() -> GroupHandover.divided(migration.source(), topics.names(), stays))
-                .forEach(output::warn);
     }
 
     private static List<String> plan(ChosenTopics topics, CutOverOptions options) {
@@ -164,21 +159,40 @@ public final class CutOver {
     private Times move(CutOverOptions options, StepRepeater waiting, Supplier<ChosenTopics> look) {
         var fence = new SourceFence(migration);
         var proof = new CutOverVerification(migration);
-        var pause = new WritePause(migration, options, look, fence, proof);
+        var pause = new WritePause(migration, options, look, fence, proof, activity);
         try {
             waiting.until(() ->
                     fence.requireLifted(look.get().with(MirrorFence.LIFTING).names()));
+            long plannedMs = migration.clock().nowMs();
             new CutOverPreparation(migration, waiting, look).run(options.topics(), proof);
-            output.say(
-                    options.writers() == WriterExclusion.FENCED
-                            ? "The copy is ready. Blocking writes at the source; stop the applications now."
-                            : "The copy is ready. Stop the applications now.");
+            if (migration.clock().nowMs() - plannedMs > PLAN_LIFE_MS) {
+                waiting.until(() ->
+                        new FindingsVerdict(migration, new CutOverPlan(migration, options).findings()).requireClear());
+                waiting.until(() -> activity.recall(look.get().names()));
+            }
+            waiting.until(pause::prepare);
+            askToStop(options);
             waiting.until(pause::attempt);
         } catch (ApiException e) {
             new CutOverRollback(migration, fence).after(e, options.topics());
         }
-        pause.warnings().forEach(output::warn);
+        pause.warnings().forEach(this::warnOnce);
         return new Times(pause.sinceMs(), fence.sinceMs());
+    }
+
+    private void askToStop(CutOverOptions options) {
+        var operator = options.stop().confirmation();
+        output.say(
+                options.writers() == WriterExclusion.FENCED && operator.isEmpty()
+                        ? "The copy is ready. Blocking writes at the source; stop the applications now."
+                        : "The copy is ready. Stop the applications now.");
+        // Nothing is blocked yet, so a person may take any time.
+        while (operator.isPresent() && !operator.get().getAsBoolean()) {
+            migration.clock().pause(ANSWER_LOOK_MS);
+            if (migration.clock().isInterrupted()) {
+                throw CutOverPhrases.refusal("Interrupted.");
+            }
+        }
     }
 
     private ChosenTopics open(CutOverOptions options, StepRepeater waiting, Map<String, Object> json) {
@@ -202,7 +216,8 @@ public final class CutOver {
         return moved;
     }
 
-    private void report(ChosenTopics moved, boolean hadMoved, Times times, Map<String, Object> json) {
+    private void report(
+            ChosenTopics moved, boolean hadMoved, Times times, List<String> late, Map<String, Object> json) {
         long nowMs = migration.clock().nowMs();
         var pauseMs = times.quietSinceMs().map(sinceMs -> nowMs - sinceMs);
         var fencedMs = times.fencedSinceMs().map(sinceMs -> nowMs - sinceMs);
@@ -213,7 +228,8 @@ public final class CutOver {
         var lines = new ArrayList<String>();
         lines.add(hadMoved ? "Moved already: " + moved.words() + "." : "Moved " + moved.words() + " here" + when + ".");
         fencedMs.ifPresent(ms -> lines.add("The write block has refused writes for " + ms + " ms so far."));
-        lines.add("Start the applications with the address of this cluster.");
+        lines.addAll(late);
+        lines.add((late.isEmpty() ? "Start" : "Then start") + " the applications with the address of this cluster.");
         output.result(json, lines);
     }
 }

@@ -19,7 +19,8 @@ public record CutOverOptions(
         long timeoutMs,
         boolean producersRestarted,
         Optional<Boolean> allowsEveryone,
-        Set<String> keptGroups) {
+        Set<String> keptGroups,
+        StopSignal stop) {
     /** Longer than the source needs by default to end an abandoned transaction and to drop a dead member. */
     public static final long DEFAULT_TIMEOUT_MS = 300_000;
 
@@ -33,6 +34,13 @@ public record CutOverOptions(
             long timeoutMs,
             boolean producersRestarted,
             Optional<Boolean> allowsEveryone) {
-        this(topics, writers, timeoutMs, producersRestarted, allowsEveryone, Set.of());
+        this(
+                topics,
+                writers,
+                timeoutMs,
+                producersRestarted,
+                allowsEveryone,
+                Set.of(),
+                StopSignal.quietFor(StopSignal.SETTLING_MS));
     }
 }

@@ -47,8 +47,11 @@ final class GroupHandover {
         }
     }
 
+    /** What a cut-over would mean for the groups. The refused ones are those that the source's user may not describe. */
+    record GroupOutlook(List<MigrationFinding> findings, List<String> warnings, Set<String> refused) {}
+
     /** For the plan, while applications run. It only reads. */
-    List<MigrationFinding> obstacles(Set<String> topics) {
+    GroupOutlook outlook(Set<String> topics, Set<String> moved) {
         var plan = new GroupCopyPlan(migration, topics, PendingOffsets.TAKE_OLD);
         plan.configs().validate();
         var findings = new ArrayList<>(plan.findings());
@@ -56,7 +59,10 @@ final class GroupHandover {
         activeHere(plan, topics).forEach(group -> findings.add(MigrationFinding.obstacle(hasMembers(group))));
         findings.addAll(plan.lackOfRoom());
         findings.addAll(plan.beyond(migration.source().partitions().bounds(topics, LogBound.LOG_END)));
-        return findings;
+        var theirs = plan.offsets().theirs();
+        var warnings = Stream.concat(divided(theirs, topics, moved).stream(), kept(plan.offsets()))
+                .toList();
+        return new GroupOutlook(findings, warnings, theirs.refused());
     }
 
     /** Members take no offsets. Those of a trial would also take records away from production. */
@@ -167,15 +173,10 @@ final class GroupHandover {
                 .filter(group -> !offsets.progressHere(group).isEmpty());
     }
 
-    private static Stream<String> kept(GroupOffsetsSnapshot offsets) {
-        return ahead(offsets).map(group -> "The group " + group + " keeps its offsets where it has read further here.");
-    }
-
-    /** Returns sentences about the groups that do not get the offsets of the source. */
-    List<String> requireDecided(GroupOffsetsSnapshot offsets) {
-        new FindingsVerdict(migration, undecided(offsets)).requireClear();
-        return Stream.concat(offsets.theirs().blindSpots().stream().map(MigrationFinding::sentence), kept(offsets))
-                .toList();
+    private Stream<String> kept(GroupOffsetsSnapshot offsets) {
+        return ahead(offsets)
+                .filter(keptGroups::contains)
+                .map(group -> "The group " + group + " keeps its offsets where it has read further here.");
     }
 
     /** A forced cut-over moves the groups as they are here. It must work even if they have no coordinator. */
@@ -196,16 +197,15 @@ final class GroupHandover {
     }
 
     /** The groups that read some of these topics, and also topics that stay where they are. */
-    static List<String> divided(Client cluster, Set<String> moving, Predicate<String> stays) {
+    private static List<String> divided(GroupPositions positions, Set<String> moving, Set<String> moved) {
         var groups = new ArrayList<String>();
-        var positions = GroupPositions.ofAll(cluster, moving, PendingOffsets.TAKE_OLD);
         positions.readersOf(moving).forEach(group -> {
             var topics = positions.of(group).keySet().stream()
                     .map(TopicPartition::topic)
                     .distinct()
                     .toList();
             var staying = topics.stream()
-                    .filter(topic -> !moving.contains(topic) && stays.test(topic))
+                    .filter(topic -> !moving.contains(topic) && !moved.contains(topic))
                     .toList();
             if (!staying.isEmpty()) {
                 groups.add("The group " + group + " also reads " + CutOverPhrases.some(staying)

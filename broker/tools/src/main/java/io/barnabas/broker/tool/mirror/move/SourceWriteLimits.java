@@ -15,7 +15,7 @@ import io.barnabas.protocol.record.Record;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 
-/** Finds the configs by which one topic of the source would refuse new records. A key that the source lacks sets no limit. */
+/** Finds the configs by which one topic would refuse new records. A key that its cluster lacks sets no limit. */
 final class SourceWriteLimits {
     private static final String BEFORE = "message.timestamp.before.max.ms";
     private static final String AFTER = "message.timestamp.after.max.ms";
@@ -27,6 +27,7 @@ final class SourceWriteLimits {
     private static final List<String> SIZES = List.of("max.message.bytes", "segment.bytes");
 
     private final String topic;
+    private final boolean isAtSource;
     private final Map<String, String> configs = new HashMap<>();
     private final int mostBatchBytes;
     private long oldestMs = Long.MAX_VALUE;
@@ -36,7 +37,12 @@ final class SourceWriteLimits {
     /** Of the partitions that lack a replica. */
     private long smallestIsr = Long.MAX_VALUE;
 
-    SourceWriteLimits(DescribeConfigsResult described) {
+    SourceWriteLimits(DescribeConfigsResult ofSource) {
+        this(ofSource, true);
+    }
+
+    SourceWriteLimits(DescribeConfigsResult described, boolean isAtSource) {
+        this.isAtSource = isAtSource;
         topic = described.resourceName();
         described.configs().stream()
                 .filter(config -> config.value() != null)
@@ -124,8 +130,9 @@ final class SourceWriteLimits {
     }
 
     private MigrationFinding refusal(String what, String key, Object remedy) {
-        return MigrationFinding.obstacle("At the source, " + topic + " has " + key + "=" + configs.get(key)
+        return MigrationFinding.obstacle((isAtSource ? "At the source, " : "Here, ") + topic + " has " + key + "="
+                + configs.get(key)
                 + ", and would refuse " + what + ". To allow that, run \"barnabas config set topic " + topic + " " + key
-                + "=" + remedy + "\" with the --server and --command-config of the source.");
+                + "=" + remedy + (isAtSource ? "\" with the --server and --command-config of the source." : "\"."));
     }
 }

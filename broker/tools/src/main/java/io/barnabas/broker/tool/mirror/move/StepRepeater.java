@@ -88,7 +88,7 @@ final class StepRepeater {
     }
 
     /** Whether another attempt may go better. */
-    private static boolean passes(ErrorCode error) {
+    static boolean passes(ErrorCode error) {
         return switch (error) {
             case OPERATION_NOT_ATTEMPTED, THROTTLING_QUOTA_EXCEEDED, ILLEGAL_GENERATION -> true;
             // The topic has been replaced by another one.

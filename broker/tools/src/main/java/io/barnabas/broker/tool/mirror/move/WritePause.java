@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool.mirror.move;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +9,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.client.LogBound;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.SourceGroups;
+import io.barnabas.broker.tool.mirror.access.PermissionCheck;
+import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorAction;
@@ -19,17 +25,17 @@ final class WritePause {
     /** While this note exists, some topics of one cut-over have moved and the others must follow. */
     static final String HALFWAY = MirrorNoteKind.HALFWAY.keyFor("");
 
-    /** Long enough for a write that was under way to show. */
-    private static final long QUIET_MS = 2_000;
-
     private static final long LOOK_MS = 200;
-    private static final String STILL_WRITTEN = "Producers still write at the source.";
+    private static final int LOOKS_PER_WAIT = 10;
+    private static final String HAS_GROWN = "The source has new partitions.";
 
     private final MirrorClusters migration;
     private final CutOverOptions options;
     private final Supplier<ChosenTopics> look;
     private final SourceFence fence;
     private final CutOverVerification proof;
+    private final SourceActivity activity;
+    private final GroupHandover groups;
     private Quiet quiet;
     private List<String> warnings = List.of();
 
@@ -53,12 +59,15 @@ final class WritePause {
             CutOverOptions options,
             Supplier<ChosenTopics> look,
             SourceFence fence,
-            CutOverVerification proof) {
+            CutOverVerification proof,
+            SourceActivity activity) {
+        this.activity = activity;
         this.migration = migration;
         this.options = options;
         this.look = look;
         this.fence = fence;
         this.proof = proof;
+        groups = new GroupHandover(migration, options.keptGroups());
     }
 
     /** When the source was first seen as quiet as it has stayed; empty if it never was. */
@@ -70,15 +79,21 @@ final class WritePause {
         return warnings;
     }
 
+    /** A step before the applications stop, which leaves less to do for their groups. */
+    void prepare() {
+        groups.renew(look.get().names());
+    }
+
     /** A step for {@link StepRepeater}. It returns when all topics have moved. */
     void attempt() {
         var topics = look.get();
         if (topics.isEmpty()) {
             return;
         }
-        requireQuiet(topics);
+        requireQuiet(topics, quiet == null);
         if (!quiet.isSynced) {
             CopyConditions.requireComplete(new MirrorSync(migration).all(options.topics()));
+            requireAccepted(new PermissionCheck(migration).beforeCutOver(topics.names()));
             quiet.isSynced = true;
         }
         awaitQuietTime(topics.names());
@@ -86,12 +101,14 @@ final class WritePause {
             quiet.turn = new AlterMirrorCalls(migration).nextTurn();
         }
         var ready = requireReady(topics.names());
+        requireAccepted(new MigrationAudit(migration, ready.state(), options.topics()).missedRecords());
         prove(ready);
-        warnings = new GroupHandover(migration, options.keptGroups()).require(ready.names(), quiet.turn, quiet.ends);
+        warnings = groups.require(ready.names(), quiet.turn, quiet.ends);
+        requireAllCopied();
         var before = quiet;
-        requireQuiet(ready);
+        requireQuiet(ready, true);
         if (!quiet.equals(before)) {
-            throw StepRepeater.notYet(STILL_WRITTEN);
+            throw StepRepeater.notYet(HAS_GROWN);
         }
         if (migration.clock().isInterrupted()) {
             throw CutOverPhrases.refusal("Interrupted.");
@@ -99,7 +116,26 @@ final class WritePause {
         move(ready);
     }
 
-    private void requireQuiet(ChosenTopics topics) {
+    /** An application may have created a topic during the quiet time. */
+    private void requireAllCopied() {
+        var state = migration.stateWithNotes();
+        var uncopied = new MigrationAudit(migration, state, options.topics())
+                .originals()
+                .withoutCopy(state, options.topics());
+        if (!uncopied.isEmpty()) {
+            quiet = null;
+            throw StepRepeater.notYet("The source has new topics: " + CutOverPhrases.some(uncopied) + ".");
+        }
+    }
+
+    /** For what may have changed since the plan. */
+    private void requireAccepted(List<MigrationFinding> findings) {
+        var verdict = new FindingsVerdict(migration, findings);
+        verdict.requireClear();
+        verdict.remember();
+    }
+
+    private void requireQuiet(ChosenTopics topics, boolean thorough) {
         var before = quiet;
         quiet = null;
         if (options.writers() == WriterExclusion.FENCED) {
@@ -107,22 +143,27 @@ final class WritePause {
         }
         var source = migration.source();
         var names = topics.names();
-        GroupHandover.requireNoMembers(source, names, "at the source");
+        var hindrances = new ArrayList<String>();
+        var members = SourceGroups.members(source, names::contains).keySet();
+        if (!members.isEmpty()) {
+            hindrances.add("Groups still have members at the source: " + CutOverPhrases.some(members) + ".");
+        }
         // The last stable offset is at most the high watermark, and that at most the log end, which is read later.
         var stable = source.partitions().bounds(names, LogBound.LAST_STABLE);
-        var ends = source.partitions().bounds(names, LogBound.LOG_END);
-        new TreeMap<>(ends).forEach((place, end) -> {
-            if (!end.equals(stable.get(place))) {
-                throw StepRepeater.notYet(place + " has an open transaction or a write under way at the source,"
-                        + " from offset " + stable.get(place) + ".");
-            }
-        });
+        activity.look(names, thorough && members.isEmpty()).ifPresent(hindrances::add);
+        var ends = activity.ends();
+        ends.keySet().stream()
+                .filter(place -> !ends.get(place).equals(stable.get(place)))
+                .findFirst()
+                .ifPresent(
+                        place -> hindrances.add(place + " has an open transaction or a write under way at the source,"
+                                + " from offset " + stable.get(place) + "."));
+        if (!hindrances.isEmpty()) {
+            throw StepRepeater.notYet(String.join(" ", hindrances));
+        }
         quiet = before != null && before.ends.equals(ends)
                 ? before
                 : new Quiet(ends, migration.clock().nowMs());
-        if (before != null && !quiet.equals(before) && before.ends.keySet().equals(ends.keySet())) {
-            throw StepRepeater.notYet(STILL_WRITTEN);
-        }
     }
 
     /**
@@ -131,18 +172,18 @@ final class WritePause {
      */
     private void awaitQuietTime(Set<String> names) {
         var clock = migration.clock();
-        var source = migration.source();
-        long endMs = quiet.sinceMs + QUIET_MS;
-        while (endMs - clock.nowMs() > LOOK_MS && !clock.isInterrupted()) {
-            clock.pause(LOOK_MS);
-            if (!source.partitions().bounds(names, LogBound.LOG_END).equals(quiet.ends)) {
-                throw StepRepeater.notYet(STILL_WRITTEN);
+        var stop = options.stop();
+        long endMs = Math.max(quiet.sinceMs + stop.quietMs(), stop.outwaitsGaps() ? activity.overdueMs() : 0);
+        do {
+            long leftMs = Math.max(0, endMs - clock.nowMs());
+            migration.output().progress("The source must stay quiet for " + (leftMs + 999) / 1_000 + " s more.");
+            clock.pause(Math.min(leftMs, Math.max(LOOK_MS, (clock.nowMs() - quiet.sinceMs) / LOOKS_PER_WAIT)));
+            var change = activity.look(names, false);
+            if (change.isPresent()) {
+                quiet = null;
+                throw StepRepeater.notYet(change.get());
             }
-        }
-        long leftMs = endMs - clock.nowMs();
-        if (leftMs > 0) {
-            clock.pause(leftMs);
-        }
+        } while (clock.nowMs() < endMs && !clock.isInterrupted());
     }
 
     /** A look in our turn, at which the copy is complete. */

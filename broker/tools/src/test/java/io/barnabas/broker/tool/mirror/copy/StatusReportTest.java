@@ -47,8 +47,9 @@ class StatusReportTest {
         return broker(5, MirrorTopicState.COPYING, ID, led);
     }
 
-    private static StatusReport report(DescribeMirrorResponse one, DescribeMirrorResponse other) {
-        return new StatusReport(new MirrorState(Map.of(1, one, 2, other), Set.of()), TopicChoice.ALL);
+    private static StatusReport report(DescribeMirrorResponse one, DescribeMirrorResponse other, String... problems) {
+        return new StatusReport(
+                new MirrorState(Map.of(1, one, 2, other), Set.of()), TopicChoice.ALL, List.of(problems), List.of());
     }
 
     @Test
@@ -88,7 +89,10 @@ class StatusReportTest {
         assertFalse(report(broker(6, MirrorTopicState.STOPPED, ID), copying()).isWell());
         assertTrue(report(broker(6, MirrorTopicState.MOVED, ID, led(0, 3, 5, 5)), copying())
                 .isWell());
-        assertFalse(report(broker(6, MirrorTopicState.MOVED, ID, led(0, 3, 5, 6).lateRecords(1)), copying())
+        assertFalse(report(
+                        broker(6, MirrorTopicState.MOVED, ID, led(0, 3, 5, 6).lateRecords(1)),
+                        copying(),
+                        "t-0 has got 1 record")
                 .isWell());
     }
 }

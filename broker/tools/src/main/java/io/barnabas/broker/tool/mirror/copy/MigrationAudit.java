@@ -1,0 +1,178 @@
+package io.barnabas.broker.tool.mirror.copy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.barnabas.broker.client.LogBound;
+import io.barnabas.broker.tool.mirror.LateRecordsNote;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
+import io.barnabas.broker.tool.mirror.MigrationRisk;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.groups.LateCommits;
+import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
+import io.barnabas.protocol.mirror.MirrorNoteKind;
+import io.barnabas.protocol.mirror.MirrorTopicState;
+
+/** Finds what the source has or had, and this cluster will never get by itself. It only reads. */
+public final class MigrationAudit {
+    private final MirrorClusters migration;
+    private final MirrorState state;
+    private final TopicChoice choice;
+
+    /** The offsets of a partition that the source has gained since the move, and that are not here. */
+    public record LateRange(TopicPartition place, long from, long to) {
+        MigrationFinding finding() {
+            return MigrationFinding.of(
+                    MigrationRisk.LATE_RECORDS,
+                    place + " " + to,
+                    place + " has got " + SyncPhrases.count(to - from, "record")
+                            + " at the source after it moved. They are not here. Stop the producer that still writes"
+                            + " there, and run \"barnabas mirror fetch-late\".");
+        }
+    }
+
+    public MigrationAudit(MirrorClusters migration, MirrorState withNotes, TopicChoice choice) {
+        this.migration = migration;
+        this.state = withNotes;
+        this.choice = choice;
+    }
+
+    private Stream<MirrorTopic> topics() {
+        return state.topics().stream().filter(topic -> choice.matches(topic.name()));
+    }
+
+    private List<MirrorTopic> moved() {
+        return topics().filter(topic -> topic.state() == MirrorTopicState.MOVED.code())
+                .toList();
+    }
+
+    /** The records and markers that the source deleted before they were copied. It needs no source. */
+    public List<MigrationFinding> missedRecords() {
+        var findings = new ArrayList<MigrationFinding>();
+        topics().filter(topic -> MirrorSync.isMirrored(topic) || topic.state() == MirrorTopicState.MOVED.code())
+                .forEach(topic -> TopicProgress.of(state, topic).led().forEach(led -> addGaps(topic, led, findings)));
+        return findings;
+    }
+
+    private static void addGaps(MirrorTopic topic, LedPartition led, List<MigrationFinding> findings) {
+        var place = new TopicPartition(topic.name(), led.index());
+        var subject = topic.topicId() + " " + led.index() + " ";
+        if (led.skippedRecords() > 0) {
+            findings.add(MigrationFinding.of(
+                    MigrationRisk.MISSED_RECORDS,
+                    subject + led.skippedRecords(),
+                    "The source deleted " + SyncPhrases.count(led.skippedRecords(), "record") + " of " + place
+                            + " before we could copy them."));
+        }
+        if (led.unsureTransaction() >= 0) {
+            findings.add(
+                    MigrationFinding.of(
+                            MigrationRisk.ABORTED_RECORDS,
+                            subject + led.unsureTransaction(),
+                            "The source removed the transaction at offset " + led.unsureTransaction() + " of " + place
+                                    + " before we could copy its end,"
+                                    + " so the copy may show aborted records. \"barnabas mirror recopy\" copies the topic anew."));
+        }
+    }
+
+    /** Late writes, late commits and topics without a copy, or that the source cannot be asked for them. */
+    public List<MigrationFinding> atSource() {
+        try {
+            var originals = originals();
+            var findings = new ArrayList<>(lateChanges(originals));
+            for (var name : originals.withoutCopy(state, choice)) {
+                findings.add(MigrationFinding.of(
+                        MigrationRisk.UNCOPIED_TOPICS,
+                        name,
+                        "The source's topic " + name
+                                + " has no copy. \"barnabas mirror sync\" makes one, or says why it cannot."));
+            }
+            return findings;
+        } catch (ApiException e) {
+            var findings = new ArrayList<>(lateRecordsLastSeen());
+            // A forced cut-over has given the source up. Before a cut-over, the sync and the brokers report on it.
+            if (moved().stream().allMatch(MirrorTopic::forced)) {
+                migration.output().warn("The source cannot be asked for topics without a copy. " + e.getMessage());
+                return findings;
+            }
+            findings.add(MigrationFinding.of(
+                    MigrationRisk.UNCHECKED_SOURCE,
+                    Long.toString(state.turn()),
+                    "The source cannot be asked for late writes and late commits. " + e.getMessage()));
+            return findings;
+        }
+    }
+
+    private List<MigrationFinding> lateRecordsLastSeen() {
+        return moved().stream()
+                .flatMap(topic -> TopicProgress.of(state, topic).led().stream()
+                        .filter(led -> led.lateRecords() > 0)
+                        .map(led -> new LateRange(
+                                new TopicPartition(topic.name(), led.index()),
+                                led.sourceEnd() - led.lateRecords(),
+                                led.sourceEnd())))
+                .map(LateRange::finding)
+                .toList();
+    }
+
+    public SourceTopicListing originals() {
+        return SourceTopicListing.ofAllBrokers(migration.source());
+    }
+
+    /** Late writes and late commits. Throws ApiException if the source cannot be asked. */
+    public List<MigrationFinding> lateChanges(SourceTopicListing originals) {
+        var findings = new ArrayList<MigrationFinding>();
+        for (var topic : moved()) {
+            if (!hasOriginal(topic, originals) && !topic.forced()) {
+                findings.add(MigrationFinding.of(
+                        MigrationRisk.UNCHECKED_SOURCE,
+                        topic.topicId().toString(),
+                        "The source has deleted or hidden " + topic.name()
+                                + " since it moved, so late writes to it cannot be found."));
+            }
+        }
+        var intact = movedWithOriginal(originals);
+        lateRecords(intact).forEach(late -> findings.add(late.finding()));
+        if (!intact.isEmpty()) {
+            findings.addAll(new LateCommits(migration).find(intact));
+        }
+        return findings;
+    }
+
+    /** The moved topics that the source has neither deleted nor created again. */
+    public List<MirrorTopic> movedWithOriginal(SourceTopicListing originals) {
+        return moved().stream().filter(topic -> hasOriginal(topic, originals)).toList();
+    }
+
+    private static boolean hasOriginal(MirrorTopic topic, SourceTopicListing originals) {
+        var original = originals.get(topic.name());
+        return original != null && SourceTopicListing.isSameId(original.topicId(), topic.sourceTopicId());
+    }
+
+    /** What a failed way back has written to the source is here already. The leaders find out where that ends. */
+    private long lateFrom(TopicPartition place) {
+        long writtenBackTo = MirrorNoteKind.WAY_BACK
+                .find(state.notes(), place.topic())
+                .filter(note -> state.brokers().values().stream()
+                        .allMatch(broker -> broker.revision() == state.newest().revision()))
+                .flatMap(note -> state.led(place.topic(), place.partition()))
+                .map(led -> led.sourceEnd() - led.lateRecords())
+                .orElse(0L);
+        return Math.max(writtenBackTo, LateRecordsNote.of(state, place).fetchedUpTo());
+    }
+
+    /** Up to the log ends, because with acks=1 a record is acknowledged before it is replicated. */
+    public List<LateRange> lateRecords(List<MirrorTopic> moved) {
+        var names = moved.stream().map(MirrorTopic::name).toList();
+        return migration.source().partitions().bounds(names, LogBound.LOG_END).entrySet().stream()
+                .map(end -> new LateRange(end.getKey(), lateFrom(end.getKey()), end.getValue()))
+                .filter(range -> range.to() > range.from())
+                .toList();
+    }
+}

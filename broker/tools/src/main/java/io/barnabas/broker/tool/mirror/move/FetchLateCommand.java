@@ -1,0 +1,174 @@
+package io.barnabas.broker.tool.mirror.move;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.barnabas.broker.client.ConfigAdmin;
+import io.barnabas.broker.client.LogBound;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
+import io.barnabas.broker.tool.mirror.LateRecordsNote;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
+import io.barnabas.broker.tool.mirror.MigrationRisk;
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
+import io.barnabas.broker.tool.mirror.copy.MigrationAudit.LateRange;
+import io.barnabas.broker.tool.mirror.groups.LateCommits;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.mirror.MirrorTopicState;
+
+/** {@code mirror fetch-late}: brings here what applications wrote and committed at the source after the cut-over. */
+public final class FetchLateCommand {
+    private static final String NEW_OFFSETS =
+            "Late records get new offsets, behind what was written here meanwhile, and are no longer part of a transaction.";
+
+    /** Timestamps must still be valid when the last record arrives. */
+    private static final long FETCH_MS = 60_000;
+
+    private final MirrorClusters migration;
+    private final StepRepeater waiting;
+
+    /** What the source had when the command looked. */
+    private record LatePlan(ChosenTopics topics, List<LateRange> ranges, Map<TopicPartition, Long> starts) {}
+
+    public FetchLateCommand(MirrorClusters migration, long timeoutMs) {
+        this.migration = migration;
+        waiting = new StepRepeater(migration, timeoutMs);
+    }
+
+    /** Returns false if the source still has late records or commits afterwards. */
+    public boolean run(TopicChoice choice, boolean confirmed) {
+        var plan = waiting.get(() -> plan(choice));
+        var verdict = waiting.get(() -> new FindingsVerdict(migration, obstacles(plan)));
+        verdict.requireClear();
+        verdict.accepted().forEach(migration.output()::warn);
+        if (!confirmed) {
+            waiting.until(() -> new LateCommits(migration).fetch(plan.topics().topics(), false));
+            show(plan);
+            return true;
+        }
+        waiting.until(verdict::remember);
+        long records = 0;
+        for (var range : plan.ranges()) {
+            var place = range.place();
+            var fetch = new LatePartitionFetch(
+                    migration, place, plan.topics().state().topic(place.topic()).topicId());
+            migration.output().progress("Fetching the late records of " + place + ".");
+            waiting.until(() -> fetch.require(plan.starts().get(place), range.to()));
+            records += fetch.appendedRecords();
+        }
+        waiting.until(() -> {
+            var unmended = new FindingsVerdict(
+                    migration, new LateCommits(migration).fetch(plan.topics().topics(), true));
+            unmended.requireClear();
+            unmended.remember();
+        });
+        return report(choice, records);
+    }
+
+    private LatePlan plan(TopicChoice choice) {
+        var state = migration.stateWithNotes();
+        if (ChosenTopics.of(state, choice).in(MirrorTopicState.MOVED).isEmpty()) {
+            throw CutOverPhrases.refusal("None of these topics has moved, so nothing is late.");
+        }
+        var audit = new MigrationAudit(migration, state, choice);
+        var topics = new ChosenTopics(state, audit.movedWithOriginal(audit.originals()));
+        var late = audit.lateRecords(topics.topics());
+        var source = migration.source().partitions();
+        var stable = source.bounds(topics.names(), LogBound.LAST_STABLE);
+        var ranges = late.stream()
+                .map(range -> new LateRange(range.place(), range.from(), stable.getOrDefault(range.place(), 0L)))
+                .filter(range -> range.to() > range.from())
+                .toList();
+        return new LatePlan(topics, ranges, source.bounds(topics.names(), LogBound.START));
+    }
+
+    private List<MigrationFinding> obstacles(LatePlan plan) {
+        var findings = new ArrayList<MigrationFinding>();
+        var policies = migration
+                .target()
+                .configs()
+                .values(ConfigAdmin.Type.TOPIC, plan.topics().names(), "cleanup.policy");
+        for (var range : plan.ranges()) {
+            var place = range.place();
+            if (place.partition() >= plan.topics().state().topic(place.topic()).partitionCount()) {
+                findings.add(MigrationFinding.obstacle(
+                        place + " exists only at the source. Add partitions to the topic here."));
+            } else {
+                addRisks(plan, range, policies.get(place.topic()).contains("compact"), findings);
+                var limits = LatePartitionFetch.limitsHere(migration, place.topic());
+                long from = Math.max(range.from(), plan.starts().get(place));
+                LatePartitionFetch.read(
+                        migration.source(), plan.topics().state(), place, from, range.to(), limits::add);
+                long nowMs = migration.clock().nowMs();
+                findings.addAll(limits.obstacles(nowMs, nowMs + FETCH_MS));
+            }
+        }
+        findings.addAll(new LateCommits(migration).unmendable(plan.topics().topics()));
+        return findings;
+    }
+
+    private static void addRisks(LatePlan plan, LateRange range, boolean isCompacted, List<MigrationFinding> findings) {
+        var place = range.place();
+        var here = plan.topics().led(place);
+        var note = LateRecordsNote.of(plan.topics().state(), place);
+        long start = plan.starts().get(place);
+        if (start > range.from()) {
+            findings.add(MigrationFinding.of(
+                    MigrationRisk.MISSED_RECORDS,
+                    place + " " + start,
+                    "The source has deleted " + CutOverPhrases.count(start - range.from(), "late record") + " of "
+                            + place + "."));
+        }
+        if (isCompacted && here.logEnd() > plan.topics().movedAt(place)) {
+            findings.add(MigrationFinding.of(
+                    MigrationRisk.OVERWRITTEN_KEYS,
+                    place + " " + range.to(),
+                    place + " is compacted, so a late record replaces a newer one here that has the same key."));
+        }
+        if (note.isPending() && here.logStart() > note.pendingAt()) {
+            findings.add(MigrationFinding.of(
+                    MigrationRisk.REPEATED_RECORDS,
+                    place + " " + note.pendingUpTo(),
+                    "An earlier command may have fetched some late records of " + place
+                            + " already, and retention has removed the proof."));
+        }
+    }
+
+    private void show(LatePlan plan) {
+        long offsets = plan.ranges().stream()
+                .mapToLong(range -> range.to() - range.from())
+                .sum();
+        var lines = new ArrayList<String>();
+        lines.add(
+                offsets == 0
+                        ? "The source has no late records, except perhaps in open transactions."
+                        : "This would fetch " + CutOverPhrases.count(offsets, "late record") + " of "
+                                + CutOverPhrases.some(plan.ranges().stream()
+                                        .map(LateRange::place)
+                                        .toList()) + ". " + NEW_OFFSETS);
+        lines.add("Nothing was changed. Add --yes to do it.");
+        migration.output().result(Map.of("wouldFetchRecords", offsets), lines);
+    }
+
+    private boolean report(TopicChoice choice, long records) {
+        var left = waiting.get(() -> {
+            var audit = new MigrationAudit(migration, migration.stateWithNotes(), choice);
+            return new FindingsVerdict(migration, audit.lateChanges(audit.originals()));
+        });
+        var lines = new ArrayList<String>();
+        lines.add("Fetched " + CutOverPhrases.count(records, "late record") + "."
+                + (records > 0 ? " " + NEW_OFFSETS : ""));
+        if (!left.isClear()) {
+            lines.add("This is left, because an application still uses the source, or has an open transaction there:");
+            lines.addAll(left.open());
+        }
+        var json = new LinkedHashMap<String, Object>();
+        json.put("fetchedRecords", records);
+        json.put("problems", left.open());
+        migration.output().result(json, lines);
+        return left.isClear();
+    }
+}

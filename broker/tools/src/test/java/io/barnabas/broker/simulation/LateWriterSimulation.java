@@ -1,0 +1,126 @@
+package io.barnabas.broker.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.move.CutOver;
+import io.barnabas.broker.tool.mirror.move.CutOverOptions;
+import io.barnabas.broker.tool.mirror.move.FetchLateCommand;
+import io.barnabas.broker.tool.mirror.move.StopSignal;
+import io.barnabas.broker.tool.mirror.move.WriterExclusion;
+import io.barnabas.harness.SeedRange;
+import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.AlterMirrorRequest;
+import io.barnabas.protocol.message.ProduceRequest;
+import io.barnabas.protocol.wire.ApiMessage;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Producers that do not stop when the cut-over asks for it. */
+class LateWriterSimulation {
+    private static final long GAP_MS = 25_000;
+
+    private static void run(int seeds, Consumer<MirrorRun> scenario) {
+        Seeds.run(SeedRange.of(1, seeds), seed -> {
+            var events = new EventQueue(seed);
+            try (var failures = new UnexpectedFailures(true)) {
+                var run = new MirrorRun(new SimulatedTime(events, failures), 1, events.chance(0.3) ? 3 : 1);
+                run.writers = WriterExclusion.STOPPED;
+                run.runApplication(Map.of());
+                scenario.accept(run);
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError("Seed " + seed + "\n" + events.history(), e);
+            }
+        });
+    }
+
+    private static void cutOver(MirrorRun run, StopSignal stop) {
+        var options = new CutOverOptions(
+                TopicChoice.ALL,
+                run.writers,
+                CutOverOptions.DEFAULT_TIMEOUT_MS,
+                true,
+                Optional.of(true),
+                Set.of(),
+                stop);
+        run.operator.insist("cut-over", migration -> assertTrue(new CutOver(migration).run(options, true)));
+    }
+
+    private static void writeAfterTheGap(MirrorRun run, TopicPartition place) {
+        var producer = run.producer(run.source);
+        run.events.afterMs(
+                GAP_MS, () -> producer.send(producer.batch(place, List.of(run.ledger.newEntry("last"))), end -> {}));
+    }
+
+    @Test
+    void aScriptWaitsLongerThanTheGapsOfARareWriter() {
+        run(2, run -> {
+            var place = run.createSpecial(Map.of());
+            var rare = run.producer(run.source);
+            rare.write(place, "first");
+            run.operator.start();
+            run.time.pass(GAP_MS);
+            rare.write(place, "second");
+            writeAfterTheGap(run, place);
+            cutOver(run, StopSignal.OBSERVED);
+            assertEquals(3, run.movedAt(place));
+            run.finish();
+        });
+    }
+
+    @Test
+    void nothingMovesBeforeTheOperatorAnswers() {
+        run(1, run -> {
+            var place = run.createSpecial(Map.of());
+            run.operator.start();
+            writeAfterTheGap(run, place);
+            cutOver(run, StopSignal.confirmedBy(() -> run.source.highWatermark(place) > 0));
+            assertEquals(1, run.movedAt(place));
+            run.finish();
+        });
+    }
+
+    @Test
+    void lateRecordsArriveOnceAndInOrderAlthoughTheFetchIsKilled() {
+        run(20, run -> {
+            var place = run.createSpecial(Map.of("max.message.bytes", "200"));
+            var forgotten = run.transactionalProducer(run.source);
+            run.operator.start();
+            run.cutOver();
+            var committed = new ArrayList<String>();
+            for (int i = 0; i < 9; i++) {
+                forgotten.write(place, "a" + i, "b" + i);
+                forgotten.endTransaction(i % 3 > 0);
+                committed.addAll(i % 3 > 0 ? List.of("a" + i, "b" + i) : List.of());
+            }
+            assertFalse(run.operator.findsAllWell());
+            run.planFaults();
+            Predicate<ApiMessage> changes =
+                    request -> request instanceof ProduceRequest || request instanceof AlterMirrorRequest;
+            for (int kills = 0; kills < 3; kills++) {
+                run.operator.plan(changes.and(CommandScenarios.atStep(run, 5)), CommandProcess::kill);
+            }
+            run.time.poll("nothing is late", () -> {
+                run.operator.insist(
+                        "fetch-late", migration -> new FetchLateCommand(migration, 20_000).run(TopicChoice.ALL, true));
+                return run.operator.findsAllWell();
+            });
+            run.faults.calm();
+            run.time.pass(CommandProcess.MAX_LATE_MS);
+            run.target.awaitRest();
+            var keys = Audit.records(run.target.leaderLog(place).orElseThrow()).values().stream()
+                    .map(Ledger.Entry::key)
+                    .toList();
+            assertEquals(committed, keys);
+        });
+    }
+}
