@@ -52,7 +52,13 @@ record CutOverPause(TwoClusters clusters, Path folder, String topic, int partiti
         command.add(
                 Path.of(System.getProperty("barnabas.home"), "bin", "barnabas").toString());
         command.addAll(List.of("mirror", "cut-over", "--writers-stopped", "--producers-restarted", "--yes"));
-        command.addAll(List.of("--topics", topic, "--server", clusters.target().servers()));
+        command.addAll(List.of(
+                "--quiet-time",
+                "2",
+                "--topics",
+                topic,
+                "--server",
+                clusters.target().servers()));
         return ChildProcess.start(folder, topic, null, command);
     }
 

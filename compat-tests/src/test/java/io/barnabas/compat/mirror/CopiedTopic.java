@@ -29,7 +29,7 @@ record CopiedTopic(TwoClusters clusters, String name) {
 
     /** Returns all that the command has printed. */
     String cutOver() {
-        return run("mirror cut-over --yes --writers-stopped --topics " + name);
+        return run("mirror cut-over --quiet-time 2 --yes --writers-stopped --topics " + name);
     }
 
     private String run(String line) {
@@ -53,7 +53,7 @@ record CopiedTopic(TwoClusters clusters, String name) {
         var status = clusters.run("mirror status --topics " + name);
         assertEquals(2, status.status(), status::toString);
         assertTrue(status.out().contains(reason), status::toString);
-        assertRefuses("mirror cut-over --yes --writers-stopped --topics " + name, reason);
+        assertRefuses("mirror cut-over --quiet-time 2 --yes --writers-stopped --topics " + name, reason);
     }
 
     void assertRefuses(String line, String reason) {

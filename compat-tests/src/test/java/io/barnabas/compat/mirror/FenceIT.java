@@ -73,7 +73,8 @@ class FenceIT extends Fenceable {
     @Test
     void theFenceIsNotMadeOnAGuess() throws Exception {
         var receipts = copied("guess");
-        assertRefuses("mirror cut-over --yes --fence acl --topics guess", "--allow-everyone true or false");
+        assertRefuses(
+                "mirror cut-over --quiet-time 2 --yes --fence acl --topics guess", "--allow-everyone true or false");
         assertAtSource(receipts);
     }
 
@@ -84,7 +85,7 @@ class FenceIT extends Fenceable {
         source.admin().createAcls(List.of(own)).all().get();
         Side.await("the source has the ACL", () -> acls(source, "guarded").contains(own));
 
-        clusters.succeed("mirror cut-over --yes --fence acl --topics guarded");
+        clusters.succeed("mirror cut-over --quiet-time 2 --yes --fence acl --topics guarded");
         assertEquals(fence("guarded"), acls(source, "guarded"));
         assertEquals(Set.of(own), acls(target, "guarded"));
         receipts.assertServedBy(target);
@@ -144,7 +145,7 @@ class FenceIT extends Fenceable {
     void nothingChangesWithoutYes() throws Exception {
         var receipts = copied("shown");
         assertChangesNothing(CUT_OVER.replace("--yes ", ""), "shown");
-        assertChangesNothing("mirror cut-over --writers-stopped --topics ", "shown");
+        assertChangesNothing("mirror cut-over --quiet-time 2 --writers-stopped --topics ", "shown");
         assertChangesNothing("mirror cut-over --force --topics ", "shown");
         assertChangesNothing("mirror detach --topics ", "shown");
         assertAtSource(receipts);

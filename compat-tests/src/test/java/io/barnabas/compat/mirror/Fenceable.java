@@ -34,7 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * the commands and the test's clients are ordinary users there, so a wrong fence would lock them out.
  */
 abstract class Fenceable {
-    static final String CUT_OVER = "mirror cut-over --yes --fence acl --allow-everyone true --topics ";
+    static final String CUT_OVER = "mirror cut-over --quiet-time 2 --yes --fence acl --allow-everyone true --topics ";
 
     private static final String LOGIN = PlainLoginModule.class.getName() + " required ";
     private static final Map<String, String> WITH_ACLS = Map.of(

@@ -162,7 +162,8 @@ class LeaderChangesIT extends OnTwoClusters {
         try (var rest = new Side(List.of(), servers, Map.of("request.timeout.ms", 5_000))) {
             Side.await("another broker leads", () -> new Leaders(rest, "deposed").current() != deposed);
             records.write(source, 0, 10);
-            clusters.succeed("mirror cut-over --yes --writers-stopped --topics deposed --server " + servers);
+            clusters.succeed(
+                    "mirror cut-over --quiet-time 2 --yes --writers-stopped --topics deposed --server " + servers);
             records.write(rest, 0, 10);
             source.write("deposed", 0, 30);
 

@@ -216,7 +216,8 @@ class SourceLogsIT extends OnTwoClusters {
             other.write("namesake", 0, 30);
 
             topic.awaitStatus("leads to another cluster");
-            for (var command : List.of("sync", "verify", "start --yes", "cut-over --yes --writers-stopped")) {
+            for (var command :
+                    List.of("sync", "verify", "start --yes", "cut-over --quiet-time 2 --yes --writers-stopped")) {
                 topic.assertRefuses("mirror " + command + " --topics namesake", otherId);
             }
             topic.assertRefuses("mirror recopy namesake --yes", otherId);

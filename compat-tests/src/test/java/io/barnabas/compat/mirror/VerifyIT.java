@@ -213,7 +213,7 @@ class VerifyIT {
     }
 
     private static void assertMovesOnlyAfterANewCopy(String topic) throws Exception {
-        var cutOver = "mirror cut-over --yes --writers-stopped --topics " + topic;
+        var cutOver = "mirror cut-over --quiet-time 2 --yes --writers-stopped --topics " + topic;
         var outcome = clusters.run(cutOver);
         assertEquals(1, outcome.status(), outcome::toString);
         assertTrue(outcome.err().contains("The copy differs from the source."), outcome::toString);

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.protocol.TopicPartition;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** The source compacts or deletes records during the copy. A scenario returns false if its seed missed the event. */
 final class CleanupScenarios {
@@ -162,8 +163,9 @@ final class CleanupScenarios {
         boolean isOvertaken = run.target.highWatermark(place) == copied;
         run.faults.endOutage();
         run.awaitCopy(place);
-        run.operator.findsAllWell();
-        assertTrue(run.operator.hasRead("deleted"), "The status hides that records were never copied");
+        assertFalse(run.operator.findsAllWell(), "The status ends with 0 although records were never copied");
+        run.requireRefusal("before we could copy them");
+        run.operator.accept(MigrationRisk.MISSED_RECORDS);
         run.moveAmongFaults();
         return isOvertaken;
     }

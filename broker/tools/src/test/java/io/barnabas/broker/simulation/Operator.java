@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.check.VerificationDepth;
@@ -41,6 +42,7 @@ final class Operator {
     private final List<String> read = new ArrayList<>();
     private final Map<String, Runnable> reactions = new LinkedHashMap<>();
     private final ArrayDeque<Consumer<CommandProcess>> plans = new ArrayDeque<>();
+    private final List<MigrationRisk> accepted = new ArrayList<>();
     private Site source;
     private boolean expectsFailures;
 
@@ -59,6 +61,10 @@ final class Operator {
     /** Until this is called, a command must succeed at once. */
     void expectFailures() {
         expectsFailures = true;
+    }
+
+    void accept(MigrationRisk risk) {
+        accepted.add(risk);
     }
 
     void whenReading(String words, Runnable reaction) {
@@ -141,9 +147,10 @@ final class Operator {
         Optional.ofNullable(plans.poll()).ifPresent(plan -> plan.accept(process));
         try {
             command.accept(new MirrorClusters(
-                    new SimulatedClusterChannel(time, process, () -> target).client(process),
-                    servers -> new SimulatedClusterChannel(time, process, () -> source).client(process),
-                    process));
+                            new SimulatedClusterChannel(time, process, () -> target).client(process),
+                            servers -> new SimulatedClusterChannel(time, process, () -> source).client(process),
+                            process)
+                    .accepting(accepted));
             return Optional.empty();
         } catch (ApiException e) {
             read(e.getMessage());

@@ -21,7 +21,7 @@ class MirrorDeletedTopicsIT extends OnMirrorPair {
     @Test
     void onlyARecopyBringsThemBack() {
         pair.mirror("store", 2);
-        for (var command : new String[] {"detach", "cut-over --fence acl --producers-restarted"}) {
+        for (var command : new String[] {"detach", "cut-over --quiet-time 2 --fence acl --producers-restarted"}) {
             target.done("mirror " + command + " --yes");
             delete("store");
             var group = "after-" + command.replaceAll(" .*", "");

@@ -12,7 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Groups that read the copy under a name that they also have at the source. */
 @Tag("slow")
 class MirrorGroupsIT extends OnMirrorPair {
-    private static final String CUT_OVER = "mirror cut-over --writers-stopped --producers-restarted --topics ";
+    private static final String CUT_OVER =
+            "mirror cut-over --quiet-time 2 --writers-stopped --producers-restarted --topics ";
 
     /** Each test has a group and a topic of one name. */
     private static void commit(End end, String name, long offset) throws Exception {

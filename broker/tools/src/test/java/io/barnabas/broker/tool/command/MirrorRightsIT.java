@@ -38,7 +38,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** A source with ACLs, whose user may not see everything, and a target without an authorizer. */
 @Tag("slow")
 class MirrorRightsIT extends OnMirrorPair {
-    private static final String CUT_OVER = "mirror cut-over --writers-stopped --producers-restarted --topics ";
+    private static final String CUT_OVER =
+            "mirror cut-over --quiet-time 2 --writers-stopped --producers-restarted --topics ";
     private static final Map<String, String> OPEN_WITHOUT_ACLS = Map.of(
             "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "allow.everyone.if.no.acl.found", "true");

@@ -157,7 +157,7 @@ class MirrorSyncIT extends OnMirrorPair {
         target.commit("trial", "reset", new OffsetAndMetadata(2));
         target.done("mirror sync");
         source.done("group delete deleted");
-        target.done("mirror cut-over --topics reset --writers-stopped --producers-restarted --yes");
+        target.done("mirror cut-over --quiet-time 2 --topics reset --writers-stopped --producers-restarted --yes");
         assertNull(target.committed("deleted", "reset"));
         assertEquals(2, target.committed("trial", "reset").offset());
         assertEquals(
@@ -192,7 +192,7 @@ class MirrorSyncIT extends OnMirrorPair {
         pair.mirror("fenced", 1);
         source.done("acl allow bob write topic:fenced");
         syncUntil(() -> hasAcl("bob", "fenced"));
-        target.done("mirror cut-over --topics fenced --fence acl --producers-restarted --yes");
+        target.done("mirror cut-over --quiet-time 2 --topics fenced --fence acl --producers-restarted --yes");
         source.done("acl remove bob write topic:fenced");
         source.done("acl allow bob read group:later");
         syncUntil(() -> hasAcl("bob", "later"));

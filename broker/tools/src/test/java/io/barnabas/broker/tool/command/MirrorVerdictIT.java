@@ -27,7 +27,7 @@ class MirrorVerdictIT extends OnMirrorPair {
                 EQUAL + "up to the detach.");
         assertVerifies("--topics tried", "rehearsal: tried.", "--full compares all records, up to the detach.");
 
-        target.done("mirror cut-over --writers-stopped --topics moved --yes");
+        target.done("mirror cut-over --quiet-time 2 --writers-stopped --topics moved --yes");
         target.write("moved", 10);
         assertVerifies(
                 "--full",
