@@ -12,8 +12,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -22,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What {@code mirror cut-over --fence acl} does to an Apache Kafka, and what the other commands do not do to it. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FenceIT extends Fenceable {
     @Test
     void aRunningProducerIsLockedOutAndLosesNothing() throws Exception {
@@ -70,7 +74,9 @@ class FenceIT extends Fenceable {
         assertMoved(receipts);
     }
 
+    /** The mirror remembers the value that the other tests name. */
     @Test
+    @Order(1)
     void theFenceIsNotMadeOnAGuess() throws Exception {
         var receipts = copied("guess");
         assertRefuses(

@@ -58,6 +58,8 @@ abstract class Fenceable {
         clusters = TwoClusters.withTarget(TwoClusters.plain(kafka), home, 1, WITH_ACLS);
         source = clusters.source();
         target = clusters.target();
+        // Kafka hides the setting. The first cut-over names it, so that a test can still try one without it.
+        clusters.succeed("mirror start --yes --accept unknown-permissions");
         root = new Side(
                 List.of(),
                 kafka.bootstrapServers("LOGIN"),

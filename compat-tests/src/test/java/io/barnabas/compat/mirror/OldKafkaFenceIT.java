@@ -58,6 +58,7 @@ class OldKafkaFenceIT {
 
     private void fenceAt(Side source) throws Exception {
         try (var clusters = TwoClusters.withTarget(source, home, 1, OF_KRAFT)) {
+            clusters.succeed("mirror start --yes --allow-everyone true");
             cancelAndMove(clusters, "open", Set.of(), Fenceable.fence("open"));
 
             // Each differs from an ACL of the fence in one field, so a filter that is too wide would delete it.

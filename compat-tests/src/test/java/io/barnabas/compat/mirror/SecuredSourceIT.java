@@ -150,7 +150,8 @@ class SecuredSourceIT {
     private void theStartSaysThatTheBrokersNeedAFile() throws Exception {
         var plan = run(0, "mirror start --from " + servers);
         assertTrue(plan.contains("mirror.source.config=PATH"), plan);
-        var refusal = run(1, "mirror start --yes --from " + servers);
+        assertTrue(run(1, "mirror start --yes --from " + servers).contains("hides from its user"));
+        var refusal = run(1, "mirror start --yes --accept uncopied-topics --from " + servers);
         assertTrue(refusal.contains("set mirror.source.config to its path. Nothing was changed."), refusal);
         assertEquals(Set.of(), target.admin().listTopics().names().get());
     }
@@ -161,12 +162,12 @@ class SecuredSourceIT {
                 .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(key)))
                 .all()
                 .get();
-        // A sync never makes the first ACL on the cluster.
+        // Without one of the operator's, the ACLs of the migration's user on the cluster would stay behind.
         var own = right(ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
         target.admin().createAcls(List.of(own)).all().get();
         Side.await("the brokers know their file", () -> !run(0, "mirror start --from " + servers)
                 .contains("=PATH"));
-        run(0, "mirror start --yes --from " + servers);
+        run(0, "mirror start --yes --accept uncopied-topics --from " + servers);
         clusters.awaitCopy(TOPIC);
         run(0, "mirror sync");
 

@@ -130,7 +130,8 @@ final class MigrationUnderWay implements ReleasedState {
         assertEquals(Map.of(0, 15L), source.ends(MOVED));
 
         today.succeed("mirror recopy " + MOVED + " " + DETACHED + " --yes");
-        today.succeed("mirror cut-over --fence acl --yes");
+        // OWN_ACL lets a user read a copy whose original it may not read.
+        today.succeed("mirror cut-over --fence acl --yes --accept gained-permissions");
         assertTrue(today.succeed("mirror verify --full").path("equal").asBoolean());
         assertTrue(today.succeed("mirror finish --yes").path("finished").asBoolean());
         for (var topic : List.of(COPYING, MOVED, DETACHED, FENCED, CANCELLED, LATER)) {

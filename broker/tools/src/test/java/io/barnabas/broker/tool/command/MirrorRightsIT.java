@@ -26,8 +26,11 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,6 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A source with ACLs, whose user may not see everything, and a target without an authorizer. */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MirrorRightsIT extends OnMirrorPair {
     private static final String CUT_OVER =
             "mirror cut-over --quiet-time 2 --writers-stopped --producers-restarted --topics ";
@@ -46,6 +50,12 @@ class MirrorRightsIT extends OnMirrorPair {
 
     MirrorRightsIT() {
         super(OPEN_WITHOUT_ACLS, Map.of());
+    }
+
+    /** Later commands remember the option, so a test must not depend on whether another has given it. */
+    private void mirrorWithoutAcls(String topic, int records) {
+        pair.mirror(topic, records);
+        target.done("mirror start --yes --without-acls");
     }
 
     @AfterEach
@@ -73,6 +83,7 @@ class MirrorRightsIT extends OnMirrorPair {
     }
 
     @Test
+    @Order(1)
     void aCopyThatNoAclGuardsNeedsAConfirmation() throws Exception {
         source.done("topic create secret");
         hide(ResourceType.GROUP, "any");
@@ -83,11 +94,12 @@ class MirrorRightsIT extends OnMirrorPair {
         target.done(pair.start("--topics secret --yes --without-acls"));
         target.shows("mirror status", "secret +copying");
         target.done("mirror start --rate 0 --yes");
+        pair.mirror("remembered", 1);
     }
 
     @Test
     void aGroupThatMayNotBeDescribedHindersNoOther() throws Exception {
-        pair.mirror("shared", 5);
+        mirrorWithoutAcls("shared", 5);
         source.commit("foreign", "shared", new OffsetAndMetadata(1));
         target.done("mirror sync");
         source.commit("ours", "shared", new OffsetAndMetadata(3));
@@ -114,7 +126,7 @@ class MirrorRightsIT extends OnMirrorPair {
 
     @Test
     void aGroupThatReadsAHiddenTopicHoldsUpNoCutOver() throws Exception {
-        pair.mirror("visible", 1);
+        mirrorWithoutAcls("visible", 1);
         var consumer = join("stranger", "invisible");
         try (consumer) {
             hide(ResourceType.TOPIC, "invisible");
@@ -126,7 +138,7 @@ class MirrorRightsIT extends OnMirrorPair {
 
     @Test
     void aUserWhoCannotListAllGroupsIsWarned() throws Exception {
-        pair.mirror("listed", 1);
+        mirrorWithoutAcls("listed", 1);
         assertFalse(target.done("mirror sync").contains("unnoticed"));
         hide(ResourceType.CLUSTER, "kafka-cluster");
         assertEquals(0, target.shows("mirror sync", "ACLs are not copied").code());

@@ -115,7 +115,9 @@ public final class GuardedAclCopy {
         send(plan.toCreate().filter(AclBinding::allows), here::create, progress);
         send(plan.toDelete().filter(AclBinding::allows), here::delete, progress);
         send(plan.toDelete().filter(acl -> !acl.allows()), here::delete, progress);
-        imports.retain(plan.after().stream().map(AccessSnapshot::identity));
+        // Another command may just have copied an ACL that this one holds back.
+        imports.retain(
+                Stream.concat(plan.after().stream(), both.originals().stream()).map(AccessSnapshot::identity));
         imports.save(migration);
     }
 

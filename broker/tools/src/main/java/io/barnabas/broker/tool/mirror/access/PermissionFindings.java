@@ -76,6 +76,9 @@ final class PermissionFindings {
                 alike.grants().stream().anyMatch(grant -> grant.principal().equals(AccessPolicy.ANYBODY))
                         ? ", or give both clusters the same " + AuthorizerSettings.ALLOW_EVERYONE + "."
                         : ".";
+        var remedy = resources.equals(AclWords.word(ResourcePattern.CLUSTER))
+                ? "The source's ACLs on the cluster follow once there is one here, as by \"barnabas acl allow USER all cluster\" for your administrators and brokers."
+                : "Change the ACLs here (\"barnabas acl check\" names the rule that decides)" + orDefault;
         var principals =
                 alike.grants().stream().map(Grant::principal).distinct().collect(Collectors.joining(";"));
         return switch (alike.kind()) {
@@ -83,9 +86,7 @@ final class PermissionFindings {
                 MigrationFinding.of(
                         MigrationRisk.GAINED_PERMISSIONS,
                         subject,
-                        "This cluster would allow more than the source" + what
-                                + "Change the ACLs here (\"barnabas acl check\" names the rule that decides)"
-                                + orDefault);
+                        "This cluster would allow more than the source" + what + remedy);
             case LOSS ->
                 MigrationFinding.of(
                         MigrationRisk.LOST_PERMISSIONS,
