@@ -55,10 +55,6 @@ class MirrorAllGroupsIT extends OnMirrorPair {
 
     private static Map<String, String> withDeliveries(int limit) {
         return Map.of(
-                "share.coordinator.state.topic.replication.factor",
-                "1",
-                "share.coordinator.state.topic.min.isr",
-                "1",
                 "share.coordinator.state.topic.num.partitions",
                 "1",
                 "group." + LIMIT,

@@ -34,7 +34,7 @@ public final class GroupCopyPlan {
         this.topics = topics;
         offsets = new GroupOffsetsSnapshot(migration, topics, pending);
         configs = new GroupConfigCopy(migration, offsets.state(), offsets.theirs(), topics);
-        readiness = new CoordinatorReadiness(migration.target());
+        readiness = CoordinatorReadiness.ofTarget(migration.target());
     }
 
     public GroupOffsetsSnapshot offsets() {

@@ -4,20 +4,37 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
+import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 
 /** Tells whether a cluster can store positions, without making it create an internal topic. */
 public final class CoordinatorReadiness {
+    private static final String SHARE_FACTOR = "share.coordinator.state.topic.replication.factor";
+
     private final Client client;
+    private final Predicate<DescribeConfigsResourceResult> binding;
     private final Map<String, Optional<String>> topicTroubles = new HashMap<>();
     private Map<String, String> configs;
     private Boolean hasShareGroups;
 
-    public CoordinatorReadiness(Client client) {
+    private CoordinatorReadiness(Client client, Predicate<DescribeConfigsResourceResult> binding) {
         this.client = client;
+        this.binding = binding;
+    }
+
+    static CoordinatorReadiness ofSource(Client source) {
+        return new CoordinatorReadiness(source, config -> true);
+    }
+
+    /** Unless its factor is set, our share state needs no more brokers than the offsets. */
+    public static CoordinatorReadiness ofTarget(Client target) {
+        return new CoordinatorReadiness(
+                target, config -> !config.name().equals(SHARE_FACTOR) || !ConfigAdmin.isDefault(config));
     }
 
     /** A sentence that says why the cluster has no coordinator for this kind of group. */
@@ -27,7 +44,7 @@ public final class CoordinatorReadiness {
             return trouble;
         }
         return hasShareGroups()
-                ? ofTopic("__share_group_state", "share.coordinator.state.topic.replication.factor")
+                ? ofTopic("__share_group_state", SHARE_FACTOR)
                 : Optional.of(
                         "Share groups are off or unknown in the cluster that is to get it. See its feature share.version.");
     }
@@ -57,7 +74,7 @@ public final class CoordinatorReadiness {
 
     private int number(String key, int ifNotTold) {
         if (configs == null) {
-            configs = GroupConfigListing.ofBroker(client);
+            configs = GroupConfigListing.ofBroker(client, binding);
         }
         try {
             return Integer.parseInt(configs.getOrDefault(key, ""));

@@ -179,7 +179,7 @@ public final class GroupConfigCopy {
             return theirs.effective(group).get(key);
         }
         if (sourceBroker == null) {
-            sourceBroker = GroupConfigListing.ofBroker(migration.source());
+            sourceBroker = GroupConfigListing.ofBroker(migration.source(), config -> true);
         }
         return sourceBroker.get("group." + key);
     }

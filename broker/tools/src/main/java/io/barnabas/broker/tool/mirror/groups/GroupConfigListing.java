@@ -71,10 +71,10 @@ final class GroupConfigListing {
     }
 
     /** The configs of the first broker that answers; none if the user may not read them. */
-    static Map<String, String> ofBroker(Client client) {
+    static Map<String, String> ofBroker(Client client, Predicate<DescribeConfigsResourceResult> kind) {
         return client.configs().ofBrokers(client.brokerIds()).values().stream()
                 .findFirst()
-                .map(result -> values(result, config -> true))
+                .map(result -> values(result, kind))
                 .orElseThrow(
                         () -> new ApiException(ErrorCode.BROKER_NOT_AVAILABLE, "No broker describes its configs."));
     }

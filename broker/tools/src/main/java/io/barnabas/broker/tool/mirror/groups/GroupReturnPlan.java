@@ -44,7 +44,7 @@ final class GroupReturnPlan {
         theirs = new GroupPositions(migration.source());
         ours.refused()
                 .forEach(group -> leaveBehind(group, "Our user may not describe it. Grant DESCRIBE on the group."));
-        var readiness = new CoordinatorReadiness(migration.source());
+        var readiness = CoordinatorReadiness.ofSource(migration.source());
         for (var group : ours.readersOf(topics)) {
             var trouble = ours.clashesWith(theirs, group)
                     ? Optional.of("It is of another type there. Delete it there.")
