@@ -247,17 +247,17 @@ final class SourceCluster {
 
     /** Any thread. */
     private void takeVersions(int brokerId, ApiVersionsResponse versions) {
-        var newest = SourceVersions.in(versions);
-        if (newest.applyAsInt(ApiKey.FETCH) < 0) {
+        var offered = SourceVersions.in(versions);
+        if (!offered.test(ApiKey.FETCH, 0)) {
             // A refusal lists no APIs. The handshake of the connection has checked them.
             return;
         }
-        if (!SourceVersions.suffice(newest)) {
+        if (!SourceVersions.suffice(offered)) {
             throw new IllegalStateException(
                     "Broker " + brokerId + " of the source is too old. A source needs " + SourceVersions.NEEDED + ".");
         }
         mailbox.post(() -> {
-            if (SourceVersions.comparesEpochs(newest) ? withOldFetch.remove(brokerId) : withOldFetch.add(brokerId)) {
+            if (SourceVersions.comparesEpochs(offered) ? withOldFetch.remove(brokerId) : withOldFetch.add(brokerId)) {
                 refreshSoon();
             }
         });

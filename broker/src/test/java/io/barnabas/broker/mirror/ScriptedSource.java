@@ -138,6 +138,9 @@ final class ScriptedSource implements Peers {
                 .apiKeys(List.of(
                         fetch.maxVersion(newestFetch),
                         new ApiVersionsResponse.ApiVersion()
+                                .apiKey(ApiKey.OFFSET_FETCH.id())
+                                .maxVersion((short) 7),
+                        new ApiVersionsResponse.ApiVersion()
                                 .apiKey(ApiKey.METADATA.id())
                                 .maxVersion((short) 11),
                         new ApiVersionsResponse.ApiVersion()

@@ -170,7 +170,7 @@ class BackIT extends Fenceable {
                         line + "rights",
                         "ALTER on the cluster",
                         "WRITE on 1 topic (rights)",
-                        "READ on 1 group (readers)");
+                        "READ on the group readers");
             }
             assertEquals(before, stateOfSource("rights"));
         } finally {

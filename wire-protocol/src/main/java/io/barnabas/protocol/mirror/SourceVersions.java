@@ -1,6 +1,6 @@
 package io.barnabas.protocol.mirror;
 
-import java.util.function.ToIntFunction;
+import java.util.function.BiPredicate;
 
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsResponse;
@@ -9,28 +9,26 @@ import io.barnabas.protocol.message.ApiVersionsResponse;
 public final class SourceVersions {
     /** Ends a sentence that begins with "A source needs". */
     public static final String NEEDED =
-            "Fetch 12, as in Apache Kafka 2.8 or later, or Fetch 11 with OffsetForLeaderEpoch 3 and Metadata 7";
+            "Fetch 12, as in Apache Kafka 2.8 or later, or Fetch 11 with OffsetForLeaderEpoch 3, Metadata 7 and OffsetFetch 7";
 
     private SourceVersions() {}
 
-    /** Takes the highest version of each API, which is negative for a missing one. */
-    public static boolean suffice(ToIntFunction<ApiKey> newest) {
-        return comparesEpochs(newest)
-                || (newest.applyAsInt(ApiKey.FETCH) == 11
-                        && newest.applyAsInt(ApiKey.OFFSET_FOR_LEADER_EPOCH) >= 3
-                        && newest.applyAsInt(ApiKey.METADATA) >= 7);
+    /** Takes whether the source has an API in a version or a later one. An older OffsetFetch hides pending commits. */
+    public static boolean suffice(BiPredicate<ApiKey, Integer> has) {
+        return comparesEpochs(has)
+                || (has.test(ApiKey.FETCH, 11)
+                        && has.test(ApiKey.OFFSET_FOR_LEADER_EPOCH, 3)
+                        && has.test(ApiKey.METADATA, 7)
+                        && has.test(ApiKey.OFFSET_FETCH, 7));
     }
 
     /** Whether a Fetch can name the last copied epoch. */
-    public static boolean comparesEpochs(ToIntFunction<ApiKey> newest) {
-        return newest.applyAsInt(ApiKey.FETCH) >= 12;
+    public static boolean comparesEpochs(BiPredicate<ApiKey, Integer> has) {
+        return has.test(ApiKey.FETCH, 12);
     }
 
-    public static ToIntFunction<ApiKey> in(ApiVersionsResponse versions) {
-        return api -> versions.apiKeys().stream()
-                .filter(known -> known.apiKey() == api.id())
-                .mapToInt(known -> known.maxVersion())
-                .max()
-                .orElse(-1);
+    public static BiPredicate<ApiKey, Integer> in(ApiVersionsResponse versions) {
+        return (api, version) -> versions.apiKeys().stream()
+                .anyMatch(known -> known.apiKey() == api.id() && known.maxVersion() >= version);
     }
 }

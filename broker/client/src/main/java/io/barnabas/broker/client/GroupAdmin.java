@@ -56,14 +56,35 @@ public final class GroupAdmin {
 
     /** What one broker lists. The caller checks the error. */
     public ListGroupsResponse listAt(int broker) {
-        return client.ask(broker, new ListGroupsRequest());
+        ListGroupsResponse list = client.ask(broker, new ListGroupsRequest());
+        addStates(broker, list);
+        return list;
     }
 
     /** What each of the brokers that answer lists, in one attempt. The caller checks the errors. */
     public SortedMap<Integer, ListGroupsResponse> listAt(Collection<Integer> brokers) {
         SortedMap<Integer, ListGroupsResponse> lists = client.askEach(brokers, id -> new ListGroupsRequest());
         lists.forEach((broker, list) -> list.groups().forEach(group -> routes.learn(group.groupId(), broker)));
+        lists.forEach(this::addStates);
         return lists;
+    }
+
+    /** Before version 4, ListGroups has no states. That of a group which cannot be described stays empty. */
+    private void addStates(int broker, ListGroupsResponse list) {
+        var stateless = new TreeMap<String, ListedGroup>();
+        list.groups().stream()
+                .filter(group -> group.groupState().isEmpty())
+                .forEach(group -> stateless.put(group.groupId(), group));
+        for (var some : RequestPortions.of(stateless.keySet(), CoordinatorRoutes.GROUPS_AT_ONCE)) {
+            client
+                    .<DescribeGroupsResponse>askEach(List.of(broker), id -> new DescribeGroupsRequest().groups(some))
+                    .values()
+                    .stream()
+                    .flatMap(response -> response.groups().stream())
+                    .filter(group ->
+                            group.errorCode() == ErrorCode.NONE.code() && stateless.containsKey(group.groupId()))
+                    .forEach(group -> stateless.get(group.groupId()).groupState(group.groupState()));
+        }
     }
 
     /**

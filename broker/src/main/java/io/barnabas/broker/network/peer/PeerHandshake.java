@@ -221,7 +221,7 @@ final class PeerHandshake extends ChannelInboundHandlerAdapter {
         short version = handshake.versionOf(ApiKey.METADATA);
         if (version == ConnectionHandshake.NO_VERSION) {
             fail("this port is for controllers. Use the port for clients");
-        } else if (!SourceVersions.suffice(handshake::versionOf)) {
+        } else if (!SourceVersions.suffice((api, oldest) -> handshake.versionOf(api) >= oldest)) {
             fail("it is too old. A source needs " + SourceVersions.NEEDED);
         } else {
             ask(new Step(new MetadataRequest().topics(List.of()), version));

@@ -25,6 +25,7 @@ final class LogBoundsComparison {
     private final FirstDifferences findings;
     private final Map<String, MirrorTopic> topics = new TreeMap<>();
     private final List<OffsetSpan> spans = new ArrayList<>();
+    private final List<CopyDifference> unsureTransactions = new ArrayList<>();
     private long uncopied;
 
     private LogBoundsComparison(
@@ -67,6 +68,10 @@ final class LogBoundsComparison {
         return uncopied;
     }
 
+    List<CopyDifference> unsureTransactions() {
+        return unsureTransactions;
+    }
+
     MirrorTopic topicOf(OffsetSpan span) {
         return topics.get(span.place().topic());
     }
@@ -85,6 +90,7 @@ final class LogBoundsComparison {
             }
             if (isSame(topic, theirs)) {
                 topics.put(topic.name(), topic);
+                unsureTransactions.addAll(UnsureTransactions.of(state, topic));
             }
         }
         var theirStarts = source.bounds(topics.keySet(), LogBound.START);

@@ -24,14 +24,11 @@ import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
-import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.mirror.SourceVersions;
 
 /** {@code barnabas mirror start}: begins a mirror, continues a start that was cut short, or changes the settings. */
 public final class MirrorStartCommand {
-    /** From this version on, a source tells a fetcher that its log has diverged. Kafka 2.7 has it, 2.8 is tested. */
-    private static final int FIRST_USABLE_FETCH = 12;
-
     private static final String CLIENT_FILE = "mirror.source.config";
 
     private final MirrorClusters migration;
@@ -90,9 +87,9 @@ public final class MirrorStartCommand {
     }
 
     private void checkSource(Client source, String clusterId, String servers, MirrorState before) {
-        if (clusterId == null || clusterId.isEmpty() || !source.supports(ApiKey.FETCH, FIRST_USABLE_FETCH)) {
+        if (clusterId == null || clusterId.isEmpty() || !SourceVersions.suffice(source::supports)) {
             throw SyncPhrases.refusal(
-                    "The cluster at " + servers + " is too old. A source needs Apache Kafka 2.8 or later.");
+                    "The cluster at " + servers + " is too old. A source needs " + SourceVersions.NEEDED + ".");
         }
         if (clusterId.equals(migration.target().metadata(List.of()).clusterId())) {
             throw SyncPhrases.refusal("The source has the id of this cluster, " + clusterId

@@ -109,6 +109,16 @@ final class GroupReturnPlan {
     }
 
     SortedMap<String, ErrorCode> writePositions() {
+        // If the way back fails after this, our own commits must not count as late ones.
+        changes.forEach((group, wanted) -> {
+            var there = theirs.of(group, scopeTopics);
+            var before = notes.byScope(there);
+            there.putAll(wanted);
+            notes.byScope(there)
+                    .forEach((scope, next) ->
+                            notes.expect(group, scope, before.getOrDefault(scope, new TreeMap<>()), next));
+        });
+        notes.save(migration);
         return theirs.write(changes, ours::isShare, "");
     }
 

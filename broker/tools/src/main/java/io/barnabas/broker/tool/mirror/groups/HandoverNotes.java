@@ -161,14 +161,26 @@ public final class HandoverNotes {
 
     boolean stoodAt(String group, Scope scope, Map<TopicPartition, CommittedPosition> some) {
         var identity = List.of(scope.id(), group);
-        return some.isEmpty()
-                ? positions.versions(identity).isEmpty()
-                : positions.hasVersion(identity, List.of(GroupPositions.fingerprint(some)));
+        return (some.isEmpty() && positions.versions(identity).isEmpty())
+                || positions.hasVersion(identity, List.of(GroupPositions.fingerprint(some)));
     }
 
     void set(String group, Scope scope, Map<TopicPartition, CommittedPosition> some) {
         if (scope.isNoted()) {
             positions.setVersions(List.of(scope.id(), group), List.of(List.of(GroupPositions.fingerprint(some))));
+        }
+    }
+
+    /** Before positions are written back: lets both the old and the new ones pass, as far as there is room. */
+    void expect(
+            String group,
+            Scope scope,
+            Map<TopicPartition, CommittedPosition> old,
+            Map<TopicPartition, CommittedPosition> next) {
+        if (scope.isNoted() && stoodAt(group, scope, old) && positions.size() < MOST_HASHES) {
+            positions.setVersions(
+                    List.of(scope.id(), group),
+                    List.of(List.of(GroupPositions.fingerprint(old)), List.of(GroupPositions.fingerprint(next))));
         }
     }
 

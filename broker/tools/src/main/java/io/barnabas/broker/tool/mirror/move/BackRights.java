@@ -12,13 +12,13 @@ import java.util.TreeSet;
 import io.barnabas.broker.tool.mirror.FenceNotes;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.ReportedOperations;
-import io.barnabas.broker.tool.mirror.SourceGroups;
+import io.barnabas.broker.tool.mirror.groups.GroupWriteBack;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.acl.AclBinding;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.MetadataResponse;
 
-/** Finds the rights that {@code back} would miss at the source, while the fence still keeps producers out. */
+/** Finds the rights on topics and the cluster that {@code back} would miss at the source, while the fence still keeps producers out. */
 final class BackRights {
     private final MirrorClusters migration;
 
@@ -48,10 +48,7 @@ final class BackRights {
                 acls = new SourceAcls(source).all();
             }
         }
-        var ours = SourceGroups.lastOffsets(migration.target(), names::contains, null);
-        var changed = SourceWriteBack.changed(ours, SourceGroups.lastOffsets(source, names::contains, ours.keySet()));
-        var read = new TreeSet<String>();
-        changed.values().forEach(offsets -> offsets.keySet().forEach(place -> read.add(place.topic())));
+        var read = new GroupWriteBack(migration).topicsToRead(names);
         var written = SourceWriteBack.withNewRecords(topics).names();
         var needed = new EnumMap<AclOperation, Set<String>>(
                 Map.of(AclOperation.READ, read, AclOperation.WRITE, written, AclOperation.DESCRIBE_CONFIGS, written));
@@ -71,16 +68,6 @@ final class BackRights {
             addRight(missing, operation, denied);
             addRight(unsure, operation, unknown);
         });
-        var brokers = metadata.brokers().stream().map(broker -> broker.nodeId()).toList();
-        var groups = changed.keySet().stream()
-                .filter(group -> !source.groups()
-                        .mayRead(group, brokers)
-                        .orElseThrow(() -> StepRepeater.notYet("No broker of the source answers.")))
-                .toList();
-        if (!groups.isEmpty()) {
-            missing.add("READ on " + CutOverPhrases.count(groups.size(), "group") + " (" + CutOverPhrases.some(groups)
-                    + ")");
-        }
         return verdict(missing, unsure);
     }
 

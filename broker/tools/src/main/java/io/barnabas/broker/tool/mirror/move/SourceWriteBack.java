@@ -3,11 +3,8 @@ package io.barnabas.broker.tool.mirror.move;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 import io.barnabas.broker.client.Client;
-import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
@@ -16,7 +13,6 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
-import io.barnabas.protocol.record.RecordBatch;
 
 /** Writes the new records to the source, for {@code back}. Steps for {@link StepRepeater}. */
 final class SourceWriteBack {
@@ -103,23 +99,6 @@ final class SourceWriteBack {
             resending.send(ours, topics, end);
             completeTo.put(place, topics.led(place).logEnd());
         }
-    }
-
-    /** Our offsets that the source does not have. */
-    static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> changed(
-            Map<String, SortedMap<TopicPartition, CommittedPosition>> ours,
-            Map<String, SortedMap<TopicPartition, CommittedPosition>> theirs) {
-        var changed = new TreeMap<String, SortedMap<TopicPartition, CommittedPosition>>();
-        ours.forEach((group, offsets) -> offsets.forEach((place, here) -> {
-            var there = theirs.containsKey(group) ? theirs.get(group).get(place) : null;
-            if (there == null
-                    || there.offset() != here.offset()
-                    || !there.metadata().equals(here.metadata())) {
-                changed.computeIfAbsent(group, any -> new TreeMap<>())
-                        .put(place, new CommittedPosition(here.offset(), RecordBatch.NO_LEADER_EPOCH, here.metadata()));
-            }
-        }));
-        return changed;
     }
 
     private static BackNote note(ChosenTopics topics, MirrorTopic topic) {
