@@ -208,6 +208,8 @@ class VerifyIT {
 
         assertDiffers("deleted --full", "deleted-0 differs at offset 1: In the copy, this is the last record");
         assertDiffers("aborted --full", "aborted-0 differs at offset 0: In the copy, this is the last record");
+        var status = clusters.run("mirror status --topics aborted");
+        assertTrue(status.status() == 2 && status.out().contains("may count as committed"), status::toString);
         assertMovesOnlyAfterANewCopy("deleted");
         assertMovesOnlyAfterANewCopy("aborted");
     }

@@ -7,7 +7,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-import io.barnabas.broker.client.AdminResults;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.client.GroupAdmin;
@@ -48,20 +47,6 @@ public final class SourceGroups {
     public static boolean hasMembers(ListedGroup group) {
         return !group.groupState().equalsIgnoreCase("Empty")
                 && !group.groupState().equalsIgnoreCase("Dead");
-    }
-
-    /**
-     * The offsets of groups on some topics, once no open transaction is about to change them. Groups without any are
-     * left out. A group that may not be described is an error.
-     *
-     * @param groups null for all
-     */
-    public static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> offsets(
-            Client client, Predicate<String> topics, Collection<String> groups) {
-        var seen = look(client, topics, groups, PendingOffsets.WAIT);
-        var failed = new TreeMap<String, ErrorCode>();
-        seen.refused().forEach(group -> failed.put(group, ErrorCode.GROUP_AUTHORIZATION_FAILED));
-        return new AdminResults<>(seen.offsets(), failed).orThrow(OFFSETS_OF);
     }
 
     /** Like {@link #look}, and does not wait for transactions: an application that runs nearly always has one. */

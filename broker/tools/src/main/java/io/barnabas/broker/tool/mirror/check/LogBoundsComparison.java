@@ -9,6 +9,7 @@ import java.util.TreeSet;
 
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.copy.UnsureTransaction;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -90,7 +91,9 @@ final class LogBoundsComparison {
             }
             if (isSame(topic, theirs)) {
                 topics.put(topic.name(), topic);
-                unsureTransactions.addAll(UnsureTransactions.of(state, topic));
+                UnsureTransaction.of(state, topic)
+                        .map(doubt -> CopyDifference.at(doubt.place(), doubt.offset(), doubt.sentence()))
+                        .forEach(unsureTransactions::add);
             }
         }
         var theirStarts = source.bounds(topics.keySet(), LogBound.START);

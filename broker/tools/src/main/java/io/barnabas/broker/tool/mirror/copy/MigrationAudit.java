@@ -2,6 +2,7 @@ package io.barnabas.broker.tool.mirror.copy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.LogBound;
@@ -18,6 +19,8 @@ import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
+import io.barnabas.protocol.mirror.WrittenBackBatches;
+import io.barnabas.protocol.record.RecordBatch;
 
 /** Finds what the source has or had, and this cluster will never get by itself. It only reads. */
 public final class MigrationAudit {
@@ -172,7 +175,35 @@ public final class MigrationAudit {
         var names = moved.stream().map(MirrorTopic::name).toList();
         return migration.source().partitions().bounds(names, LogBound.LOG_END).entrySet().stream()
                 .map(end -> new LateRange(end.getKey(), lateFrom(end.getKey()), end.getValue()))
-                .filter(range -> range.to() > range.from())
+                .filter(range -> range.to() > range.from() && !isWrittenBack(range))
                 .toList();
+    }
+
+    /** A leader needs some seconds to find that out, after the way back has failed and after an election. */
+    private boolean isWrittenBack(LateRange range) {
+        var topic = state.topic(range.place().topic());
+        var producerId = MirrorNoteKind.WAY_BACK
+                .find(state.notes(), topic.name())
+                .filter(note -> note.topicId().equals(topic.topicId()))
+                .map(note -> note.producerId());
+        if (producerId.isEmpty()) {
+            return false;
+        }
+        var movedAt =
+                topic.movedAtOffsets().stream().skip(range.place().partition()).findFirst();
+        var ours = new WrittenBackBatches(producerId.get(), Math.max(0, movedAt.orElse(0L)));
+        var answer = migration
+                .source()
+                .partitions()
+                .fetch(Map.of(range.place(), range.to() - 1), any -> 1, 1, any -> 0, false)
+                .answers()
+                .get(range.place());
+        if (answer == null
+                || answer.records() == null
+                || answer.records().sizeBytes() < RecordBatch.HEADER_SIZE_BYTES) {
+            return false;
+        }
+        var last = answer.records().buffer();
+        return ours.includes(new RecordBatch().wrap(last, last.position()));
     }
 }

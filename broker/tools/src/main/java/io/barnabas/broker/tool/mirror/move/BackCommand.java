@@ -14,6 +14,7 @@ import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
 import io.barnabas.broker.tool.mirror.groups.GroupWriteBack;
 import io.barnabas.protocol.ApiException;
@@ -105,6 +106,7 @@ public final class BackCommand {
             BackRules.collect(findings, () -> rights.require(topics).ifPresent(this::warnOnce));
             findings.addAll(new GroupWriteBack(migration).obstacles(topics.names()));
             findings.addAll(choice.unmatched(MirrorSync.namesHere(migration)));
+            findings.addAll(new PermissionCheck(migration).beforeBack(topics.names()));
             findings.addAll(TopicsLeftBehind.find(migration, topics.state(), choice));
         }
         var verdict = new FindingsVerdict(migration, findings);

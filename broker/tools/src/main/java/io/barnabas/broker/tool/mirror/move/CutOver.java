@@ -86,6 +86,7 @@ public final class CutOver {
             return true;
         }
         waiting.until(verdict::remember);
+        waiting.until(() -> TopicsLeftBehind.noteOlderTopics(migration));
         return carryOut(options, waiting, toMove.isEmpty(), json);
     }
 
