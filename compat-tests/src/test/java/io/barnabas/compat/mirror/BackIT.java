@@ -35,6 +35,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class BackIT extends Fenceable {
     private static final String BACK = "mirror back --yes --topics ";
     private static final String PLAN = "mirror back --topics ";
+    /** For tests that change ACLs only at the source. */
+    private static final String OTHER_ACLS = " --accept lost-permissions --accept gained-permissions";
+
     private static final String US = "User:ANONYMOUS";
     private static final String[] ALTERNATIVES = {"no way back with the same offsets", "MirrorMaker 2", "hand-back"};
 
@@ -152,7 +155,8 @@ class BackIT extends Fenceable {
                 allow(literal("rights"), "User:application", AclOperation.READ),
                 allow(literal("rights"), "User:application", AclOperation.WRITE));
         delete(all);
-        assertEquals("", clusters.succeed(PLAN + "rights").err(), "without new records, WRITE is not needed");
+        assertRefuses(PLAN + "rights", "lost-permissions", "gained-permissions");
+        assertEquals(List.of(), doubtsOfPlan("rights"), "without new records, WRITE is not needed");
 
         receipts.writeAndCommit(target);
         var group = new ResourcePattern(ResourceType.GROUP, Receipts.GROUP, PatternType.LITERAL);
@@ -179,8 +183,8 @@ class BackIT extends Fenceable {
         receipts.assertServedBy(target);
 
         create(allow(literal("rights"), US, AclOperation.WRITE));
-        assertEquals("", clusters.succeed(PLAN + "rights").err());
-        clusters.succeed(BACK + "rights");
+        assertEquals(List.of(), doubtsOfPlan("rights"));
+        clusters.succeed(BACK + "rights" + OTHER_ACLS);
         receipts.assertServedBy(source);
     }
 
@@ -194,15 +198,23 @@ class BackIT extends Fenceable {
                 allow(literal("unsure"), US, AclOperation.DESCRIBE_CONFIGS),
                 allow(literal("unsure"), "User:application", AclOperation.ALL));
 
-        var plan = clusters.succeed(PLAN + "unsure");
+        var plan = clusters.succeed(PLAN + "unsure" + OTHER_ACLS);
         assertTrue(plan.err().contains("cannot tell") && plan.err().contains("WRITE on 1 topic"), plan::toString);
-        assertRefuses(BACK + "unsure", "cannot tell", "can go on here", "write block is gone");
+        assertRefuses(BACK + "unsure" + OTHER_ACLS, "cannot tell", "can go on here", "write block is gone");
         receipts.write(target);
-        assertRefuses(BACK + "unsure", "lacks", "WRITE on 1 topic (unsure)", "write block is gone");
+        assertRefuses(BACK + "unsure" + OTHER_ACLS, "lacks", "WRITE on 1 topic (unsure)", "write block is gone");
 
         create(allow(literal("unsure"), US, AclOperation.WRITE));
-        clusters.succeed(BACK + "unsure");
+        clusters.succeed(BACK + "unsure" + OTHER_ACLS);
         receipts.assertServedBy(source);
+    }
+
+    private static List<String> doubtsOfPlan(String topic) {
+        return clusters.succeed(PLAN + topic + OTHER_ACLS)
+                .err()
+                .lines()
+                .filter(line -> !line.contains("Accepted: "))
+                .toList();
     }
 
     private static AclBinding allow(ResourcePattern resource, String user, AclOperation operation) {

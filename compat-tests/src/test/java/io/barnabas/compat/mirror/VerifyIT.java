@@ -209,14 +209,14 @@ class VerifyIT {
         assertDiffers("deleted --full", "deleted-0 differs at offset 1: In the copy, this is the last record");
         assertDiffers("aborted --full", "aborted-0 differs at offset 0: In the copy, this is the last record");
         var status = clusters.run("mirror status --topics aborted");
-        assertTrue(status.status() == 2 && status.out().contains("may count as committed"), status::toString);
+        assertTrue(status.status() == 2 && status.out().contains("may show aborted records"), status::toString);
         assertMovesOnlyAfterANewCopy("deleted");
         assertMovesOnlyAfterANewCopy("aborted");
     }
 
     private static void assertMovesOnlyAfterANewCopy(String topic) throws Exception {
         var cutOver = "mirror cut-over --quiet-time 2 --yes --writers-stopped --topics " + topic;
-        var outcome = clusters.run(cutOver);
+        var outcome = clusters.run(cutOver + " --accept aborted-records");
         assertEquals(1, outcome.status(), outcome::toString);
         assertTrue(outcome.err().contains("The copy differs from the source."), outcome::toString);
         assertTrue(outcome.err().contains("Not moved"), outcome::toString);

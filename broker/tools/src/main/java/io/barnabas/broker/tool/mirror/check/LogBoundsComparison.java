@@ -9,7 +9,6 @@ import java.util.TreeSet;
 
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
-import io.barnabas.broker.tool.mirror.copy.UnsureTransaction;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -26,7 +25,6 @@ final class LogBoundsComparison {
     private final FirstDifferences findings;
     private final Map<String, MirrorTopic> topics = new TreeMap<>();
     private final List<OffsetSpan> spans = new ArrayList<>();
-    private final List<CopyDifference> unsureTransactions = new ArrayList<>();
     private long uncopied;
 
     private LogBoundsComparison(
@@ -69,10 +67,6 @@ final class LogBoundsComparison {
         return uncopied;
     }
 
-    List<CopyDifference> unsureTransactions() {
-        return unsureTransactions;
-    }
-
     MirrorTopic topicOf(OffsetSpan span) {
         return topics.get(span.place().topic());
     }
@@ -91,9 +85,6 @@ final class LogBoundsComparison {
             }
             if (isSame(topic, theirs)) {
                 topics.put(topic.name(), topic);
-                UnsureTransaction.of(state, topic)
-                        .map(doubt -> CopyDifference.at(doubt.place(), doubt.offset(), doubt.sentence()))
-                        .forEach(unsureTransactions::add);
             }
         }
         var theirStarts = source.bounds(topics.keySet(), LogBound.START);

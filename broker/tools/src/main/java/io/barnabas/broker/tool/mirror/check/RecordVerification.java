@@ -81,7 +81,6 @@ public final class RecordVerification {
             new KeyCheck(source, copy, lockstep, findings, keyBytes).run(stable);
             compareUnstableParts(source, copy, lockstep, byKind.get(true));
         }
-        extents.unsureTransactions().forEach(findings::add);
         return findings.all();
     }
 

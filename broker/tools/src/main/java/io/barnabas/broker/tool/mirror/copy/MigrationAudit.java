@@ -204,6 +204,7 @@ public final class MigrationAudit {
             return false;
         }
         var last = answer.records().buffer();
-        return ours.includes(new RecordBatch().wrap(last, last.position()));
+        return RecordBatch.statedSizeBytes(last, last.position()) <= last.remaining()
+                && ours.includes(new RecordBatch().wrap(last, last.position()));
     }
 }

@@ -79,10 +79,6 @@ public final class MirrorStatusCommand {
         }
         var findings = new ArrayList<>(atSource);
         findings.addAll(audit.missedRecords());
-        state.topics().stream()
-                .filter(topic -> choice.matches(topic.name()))
-                .flatMap(topic -> UnsureTransaction.of(state, topic))
-                .forEach(doubt -> findings.add(MigrationFinding.obstacle(doubt.sentence())));
         findings.addAll(
                 choice.unmatched(state.topics().stream().map(MirrorTopic::name).toList()));
         LastSync.failure(state).ifPresent(findings::add);
