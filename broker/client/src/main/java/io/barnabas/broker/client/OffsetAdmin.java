@@ -60,7 +60,7 @@ public final class OffsetAdmin {
         return committed(groups, topics, topics, pending, retryMs);
     }
 
-    /** @param awaited on other topics, a pending offset is left out at once, unless the old one is to be taken */
+    /** The same, but waits only on the awaited topics. On others, it leaves a pending offset out instead. */
     public AdminResults<String, SortedMap<TopicPartition, CommittedPosition>> committed(
             Collection<String> groups,
             Predicate<String> topics,

@@ -3,7 +3,6 @@ package io.barnabas.broker.tool.mirror;
 import java.util.Collection;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -20,19 +19,9 @@ import io.barnabas.protocol.message.ListGroupsResponse.ListedGroup;
 /**
  * The groups of either cluster. Applications wait while a cut-over asks, so all coordinators are asked at the same
  * time, each about many groups. Methods that read throw ApiException rather than leave out a group that the user may
- * describe. Other groups may be another tenant's, and must not keep this one from moving.
+ * describe.
  */
 public final class SourceGroups {
-    private static final String OFFSETS_OF = "The offsets of the group";
-
-    /**
-     * What one look at groups has found.
-     *
-     * @param offsets without the groups that have none
-     * @param refused the groups that the user may not describe
-     */
-    public record Seen(
-            SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> offsets, SortedSet<String> refused) {}
 
     private SourceGroups() {}
 
@@ -49,31 +38,25 @@ public final class SourceGroups {
                 && !group.groupState().equalsIgnoreCase("Dead");
     }
 
-    /** Like {@link #look}, and does not wait for transactions: an application that runs nearly always has one. */
-    public static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> lastOffsets(
-            Client client, Predicate<String> topics, Collection<String> groups) {
-        return look(client, topics, groups, PendingOffsets.TAKE_OLD).offsets();
-    }
-
     /**
-     * The offsets on some topics of the groups that may be described.
+     * The committed offsets on some topics, without waiting for transactions. Groups without any are left out.
      *
      * @param groups null for all
      */
-    public static Seen look(
-            Client client, Predicate<String> topics, Collection<String> groups, PendingOffsets pending) {
+    public static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> lastOffsets(
+            Client client, Predicate<String> topics, Collection<String> groups) {
         var admin = client.groups();
-        return look(admin, topics, groups == null ? admin.listComplete().keySet() : groups, pending);
+        return look(admin, topics, groups == null ? admin.listComplete().keySet() : groups);
     }
 
-    private static Seen look(
-            GroupAdmin admin, Predicate<String> topics, Collection<String> groups, PendingOffsets pending) {
-        var results = admin.offsets().committed(groups, topics, pending, RetryWindow.USUAL_MS);
+    private static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> look(
+            GroupAdmin admin, Predicate<String> topics, Collection<String> groups) {
+        var results = admin.offsets().committed(groups, topics, PendingOffsets.TAKE_OLD, RetryWindow.USUAL_MS);
         // A group that was deleted meanwhile, or a share group, has no offsets.
         results.takeFailed(ErrorCode.GROUP_ID_NOT_FOUND);
+        results.takeFailed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
         results.found().values().removeIf(Map::isEmpty);
-        var refused = results.takeFailed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
-        return new Seen(results.orThrow(OFFSETS_OF), refused);
+        return results.orThrow("The offsets of the group");
     }
 
     /** How many members each group has that reads some of these topics, or may do so. Empty groups are left out. */
@@ -97,8 +80,7 @@ public final class SourceGroups {
             }
         });
         // If the members do not say what they read, as during a rebalance, their offsets may.
-        var offsets = look(admin, topic -> true, unclear.keySet(), PendingOffsets.TAKE_OLD)
-                .offsets();
+        var offsets = look(admin, topic -> true, unclear.keySet());
         unclear.keySet()
                 .removeIf(group -> offsets.containsKey(group)
                         ? offsets.get(group).keySet().stream()

@@ -40,7 +40,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Share groups, the configs of groups, late commits and the way back. Each test has its own topic. */
 @Tag("slow")
 class MirrorAllGroupsIT extends OnMirrorPair {
-    private static final String CUT_OVER = "mirror cut-over --writers-stopped --producers-restarted --topics ";
+    private static final String CUT_OVER =
+            "mirror cut-over --writers-stopped --producers-restarted --quiet-time 1 --topics ";
     private static final String RESET = "share.auto.offset.reset";
     private static final String LIMIT = "share.delivery.count.limit";
 
@@ -304,5 +305,27 @@ class MirrorAllGroupsIT extends OnMirrorPair {
         assertEquals(List.of("g1 late-commits", "g2 repeated-records"), brief(late.find(moved())));
         late.fetch(moved(), true);
         assertEquals(List.of("g2 repeated-records"), brief(late.find(moved())));
+    }
+
+    @Test
+    void membersAreAnObstacleWhereverOffsetsMustGo() {
+        mirror("busy");
+        set(there, 3, "busy");
+        var trial = target.join("busy", "classic", topic);
+        try (trial) {
+            target.refuses(CUT_OVER + "busy --yes", "The group busy has members here");
+        }
+        target.done(CUT_OVER + "busy --yes");
+        set(there, 5, "busy");
+        var moved = target.join("busy", "classic", topic);
+        try (moved) {
+            assertEquals(List.of("busy obstacle"), brief(new LateCommits(migration).fetch(moved(), true)));
+        }
+        assertEquals(List.of("busy late-commits"), brief(new LateCommits(migration).find(moved())));
+        set(here, 9, "busy");
+        var forgotten = source.join("busy", "classic", topic);
+        try (forgotten) {
+            assertEquals(List.of("busy obstacle"), brief(new GroupWriteBack(migration).obstacles(Set.of(topic))));
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.barnabas.broker.tool.mirror.copy;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -88,8 +89,14 @@ final class CopiedPositionNotes {
                 }
             }
         } else if (progressed.isEmpty()) {
-            var staying = new TreeMap<>(after);
-            staying.keySet().removeIf(place -> leaving.contains(place.topic()));
+            var staying = new HashMap<TopicPartition, CommittedPosition>();
+            if (!leaving.isEmpty()) {
+                after.forEach((place, position) -> {
+                    if (!leaving.contains(place.topic())) {
+                        staying.put(place, position);
+                    }
+                });
+            }
             keptWhole.add(List.of(group));
             byGroup.setVersions(
                     List.of(group),

@@ -2,11 +2,13 @@ package io.barnabas.broker.tool.mirror.copy;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 import io.barnabas.broker.client.CommittedPosition;
@@ -47,7 +49,7 @@ public final class GroupCopyPlan {
 
     /** The positions that a group should have here, except where it has made progress here. */
     SortedMap<TopicPartition, CommittedPosition> wanted(String group) {
-        var wanted = offsets.there(group);
+        var wanted = new TreeMap<>(offsets.there(group));
         wanted.replaceAll((place, position) -> position.offset() < 0 ? firstStart(group, place) : position);
         // What the source has deleted must begin anew here too. Unlike a deletion, a commit is refused out of turn.
         offsets.here(group).forEach((place, position) -> {
@@ -61,6 +63,9 @@ public final class GroupCopyPlan {
 
     /** Those of the wanted positions that are not here. */
     public SortedMap<TopicPartition, CommittedPosition> missing(String group) {
+        if (!offsets.isShare(group) && offsets.ours().agreesWith(offsets.theirs(), group)) {
+            return new TreeMap<>();
+        }
         var missing = wanted(group);
         var here = offsets.ours().of(group);
         missing.entrySet().removeIf(wanted -> wanted.getValue().equals(here.get(wanted.getKey())));
@@ -145,11 +150,13 @@ public final class GroupCopyPlan {
 
     /** The groups whose offset lies beyond the end of a partition. A consumer would be reset there. */
     public List<MigrationFinding> beyond(Map<TopicPartition, Long> ends) {
+        var hashed = new HashMap<>(ends);
         var findings = new ArrayList<MigrationFinding>();
         for (var group : offsets.groups()) {
             var there = offsets.there(group);
-            there.keySet().stream()
-                    .filter(place -> there.get(place).offset() > ends.getOrDefault(place, Long.MAX_VALUE))
+            there.entrySet().stream()
+                    .filter(entry -> entry.getValue().offset() > hashed.getOrDefault(entry.getKey(), Long.MAX_VALUE))
+                    .map(Map.Entry::getKey)
                     .findFirst()
                     .ifPresent(
                             place -> findings.add(

@@ -1,7 +1,6 @@
 package io.barnabas.broker.tool.mirror.copy;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -57,7 +56,8 @@ public final class GroupOffsetsSnapshot {
 
         // Another sync may have copied newer offsets meanwhile, and only its coordinator knows that a group is gone.
         var doubted = known.stream()
-                .filter(group -> !furtherHere(group, ours.of(group).keySet()).isEmpty())
+                .filter(group -> !ours.agreesWith(theirs, group)
+                        && !furtherHere(group, ours.of(group).keySet()).isEmpty())
                 .toList();
         theirs.read(doubted, ours, this.topics, isLast() ? pending : PendingOffsets.TAKE_OLD);
         doubted.forEach(
@@ -99,7 +99,6 @@ public final class GroupOffsetsSnapshot {
         return ours;
     }
 
-    /** A copy, which the caller may change. */
     public SortedMap<TopicPartition, CommittedPosition> there(String group) {
         return theirs.of(group, topics);
     }
@@ -141,8 +140,11 @@ public final class GroupOffsetsSnapshot {
         all.addAll(sorted);
         for (var group : all) {
             var before = ours.of(group, mirrored);
-            var after = new TreeMap<>(before);
-            after.putAll(changes.getOrDefault(group, Collections.emptySortedMap()));
+            var after = before;
+            if (changes.containsKey(group)) {
+                after = new TreeMap<>(before);
+                after.putAll(changes.get(group));
+            }
             var progressed = progress.getOrDefault(group, List.of()).stream()
                     .map(TopicPartition::topic)
                     .collect(Collectors.toSet());

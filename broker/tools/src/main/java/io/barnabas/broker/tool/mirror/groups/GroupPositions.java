@@ -3,6 +3,7 @@ package io.barnabas.broker.tool.mirror.groups;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,7 +58,8 @@ public final class GroupPositions {
     public static SortedMap<String, Long> at(Client client, Set<String> topics) {
         var all = ofAll(client, topics, PendingOffsets.TAKE_OLD);
         SortedMap<String, Long> fingerprints = new TreeMap<>();
-        all.readersOf(topics).forEach(group -> fingerprints.put(group, fingerprint(all.of(group, topics))));
+        var hashed = new HashSet<>(topics);
+        all.readersOf(hashed).forEach(group -> fingerprints.put(group, fingerprint(all.of(group, hashed))));
         return fingerprints;
     }
 
@@ -89,7 +91,9 @@ public final class GroupPositions {
             Collection<String> groups, GroupPositions other, Set<String> topics, PendingOffsets pending) {
         var byShare = groups.stream()
                 .collect(Collectors.partitioningBy(group -> (lists(group) ? this : other).isShare(group)));
-        groups.forEach(positions::remove);
+        for (var group : groups) {
+            positions.remove(group);
+        }
         var offsets = admin.offsets();
         take(offsets.committed(byShare.get(false), topic -> true, topics::contains, pending, RetryWindow.USUAL_MS));
         var starts = offsets.startOffsets(byShare.get(true), topics::contains);
@@ -174,11 +178,20 @@ public final class GroupPositions {
         return positions.getOrDefault(group, Collections.emptySortedMap());
     }
 
-    /** A copy, which the caller may change. */
+    /** Whether another cluster has the same positions. It looks nothing up, because a sync asks this for every group. */
+    public boolean agreesWith(GroupPositions other, String group) {
+        var others = other.of(group).entrySet().iterator();
+        return of(group).size() == other.of(group).size()
+                && of(group).entrySet().stream().allMatch(entry -> entry.equals(others.next()));
+    }
+
     public SortedMap<TopicPartition, CommittedPosition> of(String group, Set<String> topics) {
+        if (of(group).keySet().stream().allMatch(place -> topics.contains(place.topic()))) {
+            return Collections.unmodifiableSortedMap(of(group));
+        }
         var some = new TreeMap<>(of(group));
         some.keySet().removeIf(place -> !topics.contains(place.topic()));
-        return some;
+        return Collections.unmodifiableSortedMap(some);
     }
 
     /** -1 if there is none. */

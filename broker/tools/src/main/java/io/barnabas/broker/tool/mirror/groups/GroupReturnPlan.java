@@ -63,7 +63,7 @@ final class GroupReturnPlan {
     }
 
     private void plan(String group) {
-        var wanted = ours.of(group, topics);
+        var wanted = new TreeMap<>(ours.of(group, topics));
         var there = theirs.of(group);
         wanted.entrySet().removeIf(here -> {
             var old = there.getOrDefault(here.getKey(), CommittedPosition.NONE);
@@ -111,7 +111,7 @@ final class GroupReturnPlan {
     SortedMap<String, ErrorCode> writePositions() {
         // If the way back fails after this, our own commits must not count as late ones.
         changes.forEach((group, wanted) -> {
-            var there = theirs.of(group, scopeTopics);
+            var there = new TreeMap<>(theirs.of(group, scopeTopics));
             var before = notes.byScope(there);
             there.putAll(wanted);
             notes.byScope(there)

@@ -84,7 +84,8 @@ public final class HandoverNotes {
     }
 
     /** Notes the positions with which these topics are about to move. */
-    public void record(MirrorClusters migration, Set<String> names, GroupPositions seen, boolean isForced) {
+    public void record(MirrorClusters migration, Set<String> moving, GroupPositions seen, boolean isForced) {
+        var names = new HashSet<>(moving);
         var topics = state.topics().stream()
                 .filter(topic -> names.contains(topic.name()))
                 .toList();
