@@ -85,6 +85,8 @@ class SecuredSourceIT {
         trust = authority.trust(Format.JKS);
         var settings = new HashMap<>(authority.node("CN=kafka").settings(Format.PKCS12));
         settings.putAll(WITH_ACLS);
+        // Kafka hides this value, and yet no command must ask for it.
+        settings.put("allow.everyone.if.no.acl.found", "false");
         settings.put("listener.name.secure.sasl.enabled.mechanisms", SCRAM);
         settings.put("listener.name.secure.scram-sha-512.sasl.jaas.config", JaasLookup.SCRAM_MODULE + " required;");
         settings.put("connections.max.reauth.ms", "4000");
@@ -192,6 +194,8 @@ class SecuredSourceIT {
         writeFile(SECRET + "-2");
         clusters.awaitCopy(TOPIC);
         Side.await("the source is reached", () -> page("/metrics").contains("barnabas_mirror_source_reached 1"));
+        // Until a sync succeeds, verify reports the one that failed.
+        run(0, "mirror sync");
     }
 
     private void aLostRightHoldsTheCopyUpUntilItIsBack() throws Exception {
