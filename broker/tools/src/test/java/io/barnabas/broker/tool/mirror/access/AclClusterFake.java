@@ -94,7 +94,9 @@ final class AclClusterFake implements InMemoryChannel {
             case LIST_GROUPS ->
                 new ListGroupsResponse()
                         .groups(groups.stream()
-                                .map(group -> new ListGroupsResponse.ListedGroup().groupId(group))
+                                .map(group -> new ListGroupsResponse.ListedGroup()
+                                        .groupId(group)
+                                        .groupState("Empty"))
                                 .toList());
             case DESCRIBE_MIRROR -> mirror();
             case ALTER_MIRROR -> {
