@@ -110,7 +110,7 @@ class MirrorRightsIT extends OnMirrorPair {
             assertEquals(0, target.shows("mirror sync", "foreign").code());
             assertEquals(3, target.committed("ours", "shared").offset());
             assertTrue(target.done("mirror verify --topics shared").contains("were not compared: foreign."));
-            assertTrue(target.done(CUT_OVER + "shared").matches("(?s).*" + words + ".*"));
+            target.refuses(CUT_OVER + "shared", words);
             target.refuses(CUT_OVER + "shared --yes", words);
             var moved = target.done(CUT_OVER + "shared --yes --json --accept uncopied-groups");
             assertTrue(moved.contains("\"refusedGroups\":[\"foreign\"]"), moved);
@@ -143,7 +143,7 @@ class MirrorRightsIT extends OnMirrorPair {
         hide(ResourceType.CLUSTER, "kafka-cluster");
         assertEquals(0, target.shows("mirror sync", "ACLs are not copied").code());
         assertTrue(target.done("mirror sync").contains("are left out unnoticed"));
-        assertTrue(target.done(CUT_OVER + "listed").contains("are left out unnoticed"));
+        target.refuses(CUT_OVER + "listed", "are left out unnoticed");
     }
 
     @Test
