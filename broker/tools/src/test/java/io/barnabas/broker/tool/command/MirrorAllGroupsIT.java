@@ -221,6 +221,8 @@ class MirrorAllGroupsIT extends OnMirrorPair {
         set(here, 8, "missed", "synced");
 
         assertEquals(List.of("missed repeated-records"), brief(new LateCommits(migration).find(moved())));
+        target.refuses(
+                "mirror back --topics forced --yes", "It has moved on here too, so it may have repeated records.");
     }
 
     @Test

@@ -42,6 +42,15 @@ public final class LateCommits {
         return findings;
     }
 
+    /** The groups that have read in both clusters. After the way back, no command could tell that any more. */
+    public List<MigrationFinding> repeats(Collection<MirrorTopic> moved) {
+        return moved.isEmpty()
+                ? List.of()
+                : search(moved).late().stream()
+                        .flatMap(late -> late.readInBoth().stream())
+                        .toList();
+    }
+
     private LateCommitSearch search(Collection<MirrorTopic> moved) {
         return new LateCommitSearch(
                 migration, moved.stream().map(MirrorTopic::name).toList());

@@ -96,9 +96,15 @@ record LatePositions(
         return repeats(
                         first(place -> notes.hasDiverged(place.topic())),
                         "The copy had stopped, so that offset may mean another record. It may repeat records here.")
-                .or(() -> repeats(overtaken(), "It has moved on here too, so it may have repeated records."))
+                .or(this::readInBoth)
                 .or(() -> repeats(
                         beyondTheCopy(), "It has read late records there, and gets them again when they are fetched."));
+    }
+
+    Optional<MigrationFinding> readInBoth() {
+        return isShare
+                ? Optional.empty()
+                : repeats(overtaken(), "It has moved on here too, so it may have repeated records.");
     }
 
     /** If each partition was read in only one cluster, the lower offsets are still those of the cut-over. */

@@ -17,6 +17,7 @@ import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
 import io.barnabas.broker.tool.mirror.groups.GroupWriteBack;
+import io.barnabas.broker.tool.mirror.groups.LateCommits;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorAction;
@@ -105,6 +106,8 @@ public final class BackCommand {
         if (!topics.isEmpty()) {
             BackRules.collect(findings, () -> rights.require(topics).ifPresent(this::warnOnce));
             findings.addAll(new GroupWriteBack(migration).obstacles(topics.names()));
+            // Once the way back has begun, the offsets at the source may be ours.
+            findings.addAll(new LateCommits(migration).repeats(notBegun(topics).topics()));
             findings.addAll(choice.unmatched(MirrorSync.namesHere(migration)));
             findings.addAll(new PermissionCheck(migration).beforeBack(topics.names()));
             findings.addAll(TopicsLeftBehind.find(migration, topics.state(), choice));
