@@ -18,6 +18,7 @@ import io.barnabas.harness.SeedRange;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.ProduceRequest;
+import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +87,38 @@ class LateWriterSimulation {
             cutOver(run, StopSignal.confirmedBy(() -> run.source.highWatermark(place) > 0));
             assertEquals(1, run.movedAt(place));
             run.finish();
+        });
+    }
+
+    /** The brokers copy until they learn of the move, so some late records are here already. */
+    @Test
+    void whatIsCopiedAfterTheLastLookArrivesOnceAndBlocksNobody() {
+        run(2, run -> {
+            var place = run.createSpecial(Map.of());
+            var plain = run.producer(run.source);
+            var slow = run.transactionalProducer(run.source);
+            run.operator.start();
+            run.operator.plan(
+                    request ->
+                            request instanceof AlterMirrorRequest alter && alter.action() == MirrorAction.MOVE.code(),
+                    process -> {
+                        slow.write(place, "open");
+                        plain.write(place, "copied");
+                        run.awaitCopy(place);
+                    });
+            run.cutOver();
+            assertEquals(0, run.movedAt(place));
+            slow.endTransaction(true);
+            plain.write(place, "later");
+            run.time.poll("nothing is late", () -> {
+                run.operator.insist(
+                        "fetch-late", migration -> new FetchLateCommand(migration, 20_000).run(TopicChoice.ALL, true));
+                return run.operator.findsAllWell();
+            });
+            var written = CommittedFetch.all(run.time, run.source, place);
+            assertEquals(
+                    List.of(written.get(1), written.get(0), written.get(2)),
+                    CommittedFetch.all(run.time, run.target, place));
         });
     }
 

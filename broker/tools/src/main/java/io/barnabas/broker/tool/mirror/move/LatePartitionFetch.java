@@ -3,6 +3,7 @@ package io.barnabas.broker.tool.mirror.move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 import io.barnabas.broker.client.Client;
@@ -28,6 +29,9 @@ final class LatePartitionFetch {
     private final TopicPartition place;
     private final Uuid topicId;
     private final List<Record> gathered = new ArrayList<>();
+
+    /** The first and the last offset of each batch that {@link #findCopied} has found. */
+    private final TreeMap<Long, Long> copied = new TreeMap<>();
 
     private Compression compression = Compression.NONE;
     private long gatheredBytes;
@@ -64,6 +68,7 @@ final class LatePartitionFetch {
         }
         note = LateRecordsNote.of(state, place);
         endHere = topics.led(place).highWatermark();
+        findCopied(topics, to);
         discard();
         if (note.isPending() && !hasArrived(topics.led(place).logStart())) {
             gather(Math.max(start, note.fetchedUpTo()), note.pendingUpTo(), Long.MAX_VALUE);
@@ -82,6 +87,38 @@ final class LatePartitionFetch {
         return new SourceWriteLimits(configs, false);
     }
 
+    /** A leader copies until it learns of the move, so the first late records may be here already, at their offsets. */
+    private void findCopied(ChosenTopics topics, long to) {
+        var led = topics.led(place);
+        long end = Math.min(to, led.logEnd());
+        int firstEpoch = state.topic(place.topic()).firstEpoch();
+        if (!led.writable() || led.lastStable() < end) {
+            // A cut-over that was killed may have left a copied transaction open, which hides what follows it.
+            new PostMoveAbort(migration).attempt(topics);
+        }
+        var reader = new StoredBatchReader(migration.target());
+        long from = Math.max(led.logStart(), note.fetchedUpTo());
+        long[] copyEnd = {from};
+        // A read of committed records beyond the copy would wait for the transactions of applications here.
+        reader.read(place, from, end, StoredBatchReader.Isolation.UNCOMMITTED, batch -> {
+            if (batch.partitionLeaderEpoch() < firstEpoch) {
+                copyEnd[0] = batch.nextOffset();
+            }
+        });
+        copied.clear();
+        reader.read(
+                place,
+                from,
+                copyEnd[0],
+                StoredBatchReader.Isolation.COMMITTED,
+                batch -> copied.put(batch.baseOffset(), batch.lastOffset()));
+    }
+
+    private boolean isCopied(long offset) {
+        var batch = copied.floorEntry(offset);
+        return batch != null && offset <= batch.getValue();
+    }
+
     private boolean hasArrived(long startHere) {
         boolean[] found = {false};
         new StoredBatchReader(migration.target())
@@ -95,7 +132,11 @@ final class LatePartitionFetch {
     }
 
     private void gather(long from, long to, long batchBytes) {
-        read(migration.source(), state, place, from, to, (record, codec) -> add(record, codec, batchBytes));
+        read(migration.source(), state, place, from, to, (record, codec) -> {
+            if (!isCopied(record.offset())) {
+                add(record, codec, batchBytes);
+            }
+        });
     }
 
     /** Passes on the committed records that applications have written, without those of a failed way back. */

@@ -47,7 +47,8 @@ final class PostMoveAbort {
             if (!led.writable()) {
                 throw StepRepeater.notYet("The leader of " + place + " does not take writes yet.");
             }
-            if (led.lastStable() < Math.min(topics.movedAt(place), led.logEnd())) {
+            // The copy goes on until its leader learns of the move, so a transaction may also begin behind that offset.
+            if (led.lastStable() < led.logEnd()) {
                 blocked.add(place);
             }
         }
@@ -55,11 +56,21 @@ final class PostMoveAbort {
             return;
         }
         var leaders = migration.target().partitions();
-        leaders.openTransactions(blocked).forEach((place, open) -> abortCopied(topics, place, open, leaders));
-        throw StepRepeater.notYet("The last copied records of " + blocked.first() + " are not stable yet.");
+        var open = leaders.openTransactions(blocked);
+        var unstable = new TreeSet<TopicPartition>();
+        for (var place : blocked) {
+            if (abortCopied(topics, place, open.get(place), leaders)
+                    || topics.led(place).lastStable() < topics.movedAt(place)) {
+                unstable.add(place);
+            }
+        }
+        if (!unstable.isEmpty()) {
+            throw StepRepeater.notYet("The last copied records of " + unstable.first() + " are not stable yet.");
+        }
     }
 
-    private void abortCopied(
+    /** Returns whether there were any. */
+    private boolean abortCopied(
             ChosenTopics topics, TopicPartition place, List<ProducerState> open, PartitionAdmin leaders) {
         long firstId = topics.state().newest().firstProducerId();
         List<ProducerState> copied = new ArrayList<>();
@@ -74,5 +85,6 @@ final class PostMoveAbort {
         if (!copied.isEmpty()) {
             leaders.abortTransactions(place, copied);
         }
+        return !copied.isEmpty();
     }
 }
