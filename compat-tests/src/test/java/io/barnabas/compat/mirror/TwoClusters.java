@@ -31,9 +31,14 @@ public final class TwoClusters implements AutoCloseable {
     public static final String TARGET_ID = "q1Sh-9_ISia_zwGINzRvyQ";
 
     private static final Map<String, String> FOR_TESTS = Map.of(
-            "offsets.topic.num.partitions", "4",
-            "transaction.state.log.num.partitions", "2",
-            "group.initial.rebalance.delay.ms", "0");
+            "offsets.topic.num.partitions",
+            "4",
+            "transaction.state.log.num.partitions",
+            "2",
+            "share.coordinator.state.topic.num.partitions",
+            "2",
+            "group.initial.rebalance.delay.ms",
+            "0");
 
     private final Side source;
     private final Side target;

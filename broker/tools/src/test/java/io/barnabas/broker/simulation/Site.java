@@ -120,6 +120,11 @@ final class Site {
                 () -> machines().stream().allMatch(this::isActive) && cluster.isHealthy() && cluster.isCommitted());
     }
 
+    /** Waits until all nodes serve, and all replicas are in sync. Producers may go on writing. */
+    void awaitHealth() {
+        time.poll(this + " is healthy", () -> machines().stream().allMatch(this::isActive) && cluster.isHealthy());
+    }
+
     /** Waits until each node that serves has reached the current metadata offset. */
     void awaitMetadata() {
         long newest = cluster.newestImage().index();

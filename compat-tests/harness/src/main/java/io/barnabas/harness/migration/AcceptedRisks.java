@@ -33,6 +33,6 @@ final class AcceptedRisks {
     boolean excuses(BrokenPromise broken) {
         return broken.risks().stream()
                 .flatMap(risk -> accepted.getOrDefault(risk, Set.of()).stream())
-                .anyMatch(sentence -> broken.names().stream().anyMatch(sentence::contains));
+                .anyMatch(broken.isNamedIn());
     }
 }

@@ -9,13 +9,15 @@ import java.util.stream.Stream;
  *
  * @param atSource what the administrator of the source has granted
  * @param atTarget what users could do at the target before the migration
+ * @param superUsers those of the target, to whom its administrator has given all topics in advance
  */
-public record IntendedPermissions(Set<ObservedPermission> atSource, Set<ObservedPermission> atTarget) {
+public record IntendedPermissions(
+        Set<ObservedPermission> atSource, Set<ObservedPermission> atTarget, Set<String> superUsers) {
     Stream<BrokenPromise> gained(ClusterRole cluster, Set<ObservedPermission> now) {
         var more = now.stream().filter(permission -> !atSource.contains(permission));
         return cluster == ClusterRole.SOURCE
                 ? more.map(permission -> BrokenPromise.inexcusable("Gained at the SOURCE: " + permission))
-                : more.filter(permission -> isOfApplication(permission) || !atTarget.contains(permission))
+                : more.filter(permission -> !superUsers.contains(permission.user()) && !atTarget.contains(permission))
                         .map(permission -> harm("Gained at the TARGET: ", permission, "gained-permissions"));
     }
 
@@ -33,9 +35,6 @@ public record IntendedPermissions(Set<ObservedPermission> atSource, Set<Observed
     }
 
     private static BrokenPromise harm(String what, ObservedPermission permission, String risk) {
-        return new BrokenPromise(
-                what + permission,
-                List.of(risk, "unknown-permissions"),
-                List.of(permission.user(), permission.resource()));
+        return new BrokenPromise(what + permission, List.of(risk), permission::isNamedIn);
     }
 }

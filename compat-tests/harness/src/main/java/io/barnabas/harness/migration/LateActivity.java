@@ -16,6 +16,10 @@ final class LateActivity {
     private final List<BrokenPromise> unfetched = new ArrayList<>();
     private boolean hasMoved;
 
+    boolean isLate(ClusterRole cluster) {
+        return hasMoved && cluster == ClusterRole.SOURCE;
+    }
+
     void sending(ObservedRecord record) {
         if (hasMoved) {
             sent.add(record);
@@ -27,7 +31,7 @@ final class LateActivity {
             unfetched.add(new BrokenPromise(
                     "Exit code 0 despite a late write: " + record,
                     List.of("late-records", "uncopied-topics"),
-                    List.of(record.topic())));
+                    record.topic()));
         }
     }
 
@@ -42,8 +46,8 @@ final class LateActivity {
         if (processed.remove(Map.entry(group, record))) {
             unfetched.add(new BrokenPromise(
                     "Exit code 0 despite a late commit: " + record + ", by " + group.name(),
-                    List.of("late-commits"),
-                    List.of(group.name())));
+                    List.of("late-commits", "repeated-records"),
+                    group.name()));
         }
     }
 

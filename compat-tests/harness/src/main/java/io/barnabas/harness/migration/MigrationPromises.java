@@ -41,16 +41,32 @@ public final class MigrationPromises {
     }
 
     public synchronized void processed(ClusterRole cluster, ObservedGroup group, ObservedRecord record) {
-        groups.get(group).processed(cluster, record);
+        if (isLateShare(cluster, group)) {
+            groups.get(group).processedAside(record);
+        } else {
+            groups.get(group).processed(cluster, record);
+        }
         late.processed(group, record);
     }
 
     /** The cluster has acknowledged that the group is done with a record. */
     public synchronized void committed(ClusterRole cluster, ObservedGroup group, ObservedRecord record) {
-        groups.get(group).committed(record);
+        if (!isLateShare(cluster, group)) {
+            groups.get(group).committed(record);
+        }
         if (cluster == ClusterRole.SOURCE) {
             late.committed(group, record);
         }
+    }
+
+    /** A share group delivers at least once, so a worker that is left at the source may do a job twice. */
+    private boolean isLateShare(ClusterRole cluster, ObservedGroup group) {
+        return group.isShareGroup() && late.isLate(cluster);
+    }
+
+    /** The start offset that a share group leaves behind has not passed this record. Kafka's lags behind the work. */
+    public synchronized void notBelowStartOffset(ObservedGroup group, ObservedRecord record) {
+        groups.get(group).reopen(record);
     }
 
     /** Runs a command line, such as {@code mirror status}, while applications go on, and checks its exit code. */

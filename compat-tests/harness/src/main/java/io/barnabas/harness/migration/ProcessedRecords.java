@@ -44,6 +44,15 @@ final class ProcessedRecords {
         }
     }
 
+    /** Counts against a skip, but not as a repeat. */
+    void processedAside(ObservedRecord record) {
+        processed.add(record);
+    }
+
+    void reopen(ObservedRecord record) {
+        committed.remove(record);
+    }
+
     void committed(ObservedRecord record) {
         committed.add(record);
     }
@@ -71,6 +80,6 @@ final class ProcessedRecords {
     }
 
     private BrokenPromise harm(String what, String... risks) {
-        return new BrokenPromise(what + ", by " + group.name(), List.of(risks), List.of(group.name()));
+        return new BrokenPromise(what + ", by " + group.name(), List.of(risks), group.name());
     }
 }

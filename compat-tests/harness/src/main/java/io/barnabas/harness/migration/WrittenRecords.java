@@ -46,8 +46,7 @@ final class WrittenRecords {
                 var risks = cluster == ClusterRole.SOURCE
                         ? List.of("missed-records", "late-records", "uncopied-topics")
                         : List.of("uncopied-topics");
-                broken.add(
-                        new BrokenPromise("Lost: " + record + ", from the " + cluster, risks, List.of(record.topic())));
+                broken.add(new BrokenPromise("Lost: " + record + ", from the " + cluster, risks, record.topic()));
             }
         });
         return broken;

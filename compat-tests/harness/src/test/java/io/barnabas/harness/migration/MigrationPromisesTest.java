@@ -65,11 +65,13 @@ class MigrationPromisesTest {
 
     @Test
     void findsChangedPermissionsAndNeverExcusesAGainAtTheSource() {
-        var intended =
-                new IntendedPermissions(Set.of(new ObservedPermission("anna", "READ", "TOPIC", "orders")), Set.of());
+        var intended = new IntendedPermissions(
+                Set.of(new ObservedPermission("anna", "READ", "TOPIC", "orders")), Set.of(), Set.of());
         var now = Set.of(new ObservedPermission("bruno", "READ", "TOPIC", "orders"));
+        accept("User:carla may read topic:orders", "gained-permissions");
+        accept("User:bruno may read topic:ord, group:orders", "gained-permissions");
         assertBroken("Gained at the TARGET", () -> promises.checkNoneGained(intended, TARGET, now));
-        accept("User:bruno may read the topic orders.", "gained-permissions");
+        accept("User:bruno may read topic:ord*.", "gained-permissions");
         promises.checkNoneGained(intended, TARGET, now);
         assertBroken("Gained at the SOURCE", () -> promises.checkNoneGained(intended, SOURCE, now));
         assertBroken("Withdrawn at the TARGET", () -> promises.checkNoneLost(intended, TARGET, now));

@@ -1,0 +1,154 @@
+package io.barnabas.broker.simulation;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+import io.barnabas.harness.migration.ClusterRole;
+import io.barnabas.harness.migration.CommandAnswer;
+import io.barnabas.protocol.message.AlterMirrorRequest;
+import io.barnabas.protocol.mirror.MirrorAction;
+import io.barnabas.protocol.wire.ApiMessage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Repeats each command among faults. It follows the remedies, and accepts a risk only if it stays without faults. */
+final class MigrationOperator {
+    private static final int ATTEMPTS = 10;
+
+    private final MigrationWorld world;
+    private final EventQueue events;
+    private final MigrationShell shell;
+    private final MirrorFaults faults;
+    private final MigrationWorkload workload;
+    private final double troubleChance;
+    private final int troubledAttempts;
+    private final boolean fetchesLate;
+
+    MigrationOperator(MigrationWorld world, MigrationShell shell, MirrorFaults faults, MigrationWorkload workload) {
+        this.workload = workload;
+        this.world = world;
+        this.shell = shell;
+        this.faults = faults;
+        events = world.events();
+        troubleChance = world.anyOf(List.of(0.0, 0.3, 0.6));
+        troubledAttempts = troubleChance == 0 ? 0 : (int) events.between(1, 2);
+        fetchesLate = events.chance(0.85);
+    }
+
+    void administer(ClusterRole at, String line) {
+        calm();
+        var answer = shell.run(at, line, process -> {});
+        assertEquals(0, answer.code(), answer.text());
+    }
+
+    /** Runs a command once, whatever its answer is. The checker still sees that. */
+    CommandAnswer attempt(String line) {
+        return world.promises().run(line, words -> shell.run(ClusterRole.TARGET, words, this::planTrouble));
+    }
+
+    void insist(String line) {
+        insist(line, answer -> false);
+    }
+
+    /** Returns false if the command has given a final refusal. */
+    boolean insist(String line, Predicate<CommandAnswer> isFinal) {
+        var flags = new LinkedHashSet<String>();
+        var answer = attempt(line);
+        for (int i = 1; answer.code() != 0; i++) {
+            assertTrue(i < ATTEMPTS, "No remedy helps: " + line + "\n" + answer.text());
+            if (isFinal.test(answer)) {
+                return false;
+            }
+            note(answer);
+            if (!followsRemedy(line, answer) && i > troubledAttempts) {
+                answer.risks().keySet().forEach(risk -> flags.add(" --accept " + risk));
+            }
+            world.time().passUpTo(500L * i * i);
+            var next = line + String.join("", flags);
+            answer = i < troubledAttempts ? attempt(next) : attemptCalmly(next);
+        }
+        return true;
+    }
+
+    private CommandAnswer attemptCalmly(String line) {
+        calm();
+        return world.promises().run(line, words -> shell.run(ClusterRole.TARGET, words, process -> {}));
+    }
+
+    void calm() {
+        faults.calm();
+        world.source().awaitHealth();
+        world.target().awaitHealth();
+    }
+
+    private void note(CommandAnswer answer) {
+        for (var risk : answer.risks().keySet()) {
+            switch (risk) {
+                case "late-records" -> world.arisen().add(MigrationSituation.LATE_RECORDS);
+                case "late-commits" -> world.arisen().add(MigrationSituation.LATE_COMMITS);
+                case "missed-records" -> world.arisen().add(MigrationSituation.MISSED_RECORDS);
+                case "gained-permissions", "lost-permissions" ->
+                    world.arisen().add(MigrationSituation.PERMISSIONS_DIFFER);
+                default -> {}
+            }
+        }
+    }
+
+    private boolean followsRemedy(String line, CommandAnswer answer) {
+        var text = answer.text();
+        if (text.contains("has members here") || text.contains("Stop its consumers, and repeat")) {
+            workload.stopReaders();
+            return true;
+        }
+        if (fetchesLate && text.contains("mirror fetch-late") && !line.contains("fetch-late")) {
+            insist("mirror fetch-late --yes");
+            return true;
+        }
+        return false;
+    }
+
+    private void planTrouble(CommandProcess process) {
+        if (!events.chance(troubleChance)) {
+            process.plan(MigrationOperator::moves, stalled -> stallAfterTheLastLook());
+            return;
+        }
+        var site = world.site(world.anyOf(List.of(ClusterRole.values())));
+        // Most steps only look or wait, but an accident matters most where something changes.
+        double chance = world.anyOf(List.of(0.05, 0.2, 0.5));
+        Predicate<ApiMessage> moment = request -> events.chance(changes(request) ? chance : chance / 50);
+        switch ((int) events.between(0, 3)) {
+            case 0 -> faults.plan(site);
+            case 1 -> process.plan(moment, unharmed -> kill(site));
+            default -> process.plan(moment, CommandProcess::kill);
+        }
+    }
+
+    private static boolean moves(ApiMessage request) {
+        return request instanceof AlterMirrorRequest alter && alter.action() == MirrorAction.MOVE.code();
+    }
+
+    /** By chance alone, hardly anything would happen in these few milliseconds. */
+    private void stallAfterTheLastLook() {
+        if (events.chance(0.2)) {
+            workload.runForgottenJob(job -> !(job instanceof MigratingShareWorker));
+            world.time().passUpTo(1_500);
+        }
+    }
+
+    private static boolean changes(ApiMessage request) {
+        return request != null
+                && Stream.of("Alter", "Create", "Delete", "Commit", "Produce")
+                        .anyMatch(request.getClass().getSimpleName()::contains);
+    }
+
+    void kill(Site site) {
+        int node = site.anyNode();
+        site.crash(node, Crash.KILL);
+        if (!site.cluster.machine(node).isUp()) {
+            world.arisen().add(MigrationSituation.NODE_KILLED);
+        }
+    }
+}

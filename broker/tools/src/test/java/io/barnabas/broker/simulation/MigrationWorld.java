@@ -1,0 +1,23 @@
+package io.barnabas.broker.simulation;
+
+import java.util.List;
+import java.util.Set;
+
+import io.barnabas.harness.migration.ClusterRole;
+import io.barnabas.harness.migration.MigrationPromises;
+
+/** What all parts of one run of {@link MigrationSimulation} share. */
+record MigrationWorld(
+        SimulatedTime time, Site source, Site target, MigrationPromises promises, Set<MigrationSituation> arisen) {
+    EventQueue events() {
+        return time.events();
+    }
+
+    Site site(ClusterRole role) {
+        return role == ClusterRole.SOURCE ? source : target;
+    }
+
+    <T> T anyOf(List<T> choices) {
+        return choices.get(events().random().nextInt(choices.size()));
+    }
+}
