@@ -135,6 +135,8 @@ class BackIT extends Fenceable {
                 assertTrue(run.kill(back));
             }
         }
+        var status = clusters.run("mirror status --topics raced");
+        assertTrue(status.status() == 2 && status.out().contains("is on its way back"), status::toString);
         source.write("raced", 0, 1);
 
         assertRefuses(BACK + "raced", "Somebody else has written to raced-0 at the source, at offset 2", "is gone");

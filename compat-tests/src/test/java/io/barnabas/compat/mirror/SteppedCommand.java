@@ -139,6 +139,7 @@ final class SteppedCommand implements AutoCloseable {
 
     private static Optional<String> change(Call call) {
         return call.arguments().stream()
+                .flatMap(argument -> argument instanceof List<?> rounds ? rounds.stream() : Stream.of(argument))
                 .flatMap(argument -> argument instanceof Map<?, ?> each ? each.values().stream() : Stream.of(argument))
                 .filter(ApiMessage.class::isInstance)
                 .map(request -> request instanceof AlterMirrorRequest alter

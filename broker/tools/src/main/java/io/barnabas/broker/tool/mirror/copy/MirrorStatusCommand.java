@@ -14,6 +14,7 @@ import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
+import io.barnabas.protocol.mirror.MirrorTopicState;
 
 /** {@code barnabas mirror status}. The progress comes from our brokers, so it also shows when the source is lost. */
 public final class MirrorStatusCommand {
@@ -81,6 +82,11 @@ public final class MirrorStatusCommand {
         findings.addAll(audit.missedRecords());
         findings.addAll(
                 choice.unmatched(state.topics().stream().map(MirrorTopic::name).toList()));
+        state.topics().stream()
+                .filter(topic -> choice.matches(topic.name()) && topic.state() == MirrorTopicState.CLOSED.code())
+                .forEach(topic -> findings.add(MigrationFinding.obstacle(
+                        topic.name() + " is on its way back, and its producers must wait. If \"barnabas mirror back\""
+                                + " no longer runs, repeat it: it returns the topic, or opens it here.")));
         LastSync.failure(state).ifPresent(findings::add);
         return findings;
     }

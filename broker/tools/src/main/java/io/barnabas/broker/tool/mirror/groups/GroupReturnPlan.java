@@ -76,7 +76,7 @@ final class GroupReturnPlan {
             if (scope.isNoted() && !notes.stoodAt(group, scope, some)) {
                 some.keySet().stream()
                         .filter(place -> some.get(place).offset() > ours.offset(group, place))
-                        .forEach(wanted::remove);
+                        .forEach(wanted.keySet()::remove);
             }
         });
         // Our epochs are above all of the source, and would make consumers loop.
