@@ -71,6 +71,12 @@ final class MirrorDescription {
                     .add(new MirrorNote()
                             .key(DeletedTopicNotes.key(topic.name()))
                             .value(topic.topicId().toString())));
+            image.mirror().deletedTopics().stream()
+                    .filter(topic -> topic.state() != MirrorTopicState.MOVED)
+                    .forEach(topic -> response.notes()
+                            .add(new MirrorNote()
+                                    .key(DeletedTopicNotes.unmovedKey(topic.name()))
+                                    .value(topic.topicId().toString())));
         }
     }
 

@@ -15,6 +15,11 @@ public final class DeletedTopicNotes {
         return PREFIX + topic;
     }
 
+    /** Of a second note, for a topic that was deleted while its applications used the source. */
+    public static String unmovedKey(String topic) {
+        return "unmoved.topic." + topic;
+    }
+
     /** Empty for all other notes. */
     public static Optional<String> topicOf(String key) {
         return key.startsWith(PREFIX) ? Optional.of(key.substring(PREFIX.length())) : Optional.empty();

@@ -34,7 +34,7 @@ public enum MirrorNoteKind {
     /** What the leaders of a topic could not copy: see {@link CopyGapNotes}. */
     GAPS(12, "gaps."),
     /** The value of an option with which the operator has said something about permissions. */
-    STATED(12, "stated."),
+    STATED(9, "stated."),
     /** Anything else, which AlterMirror accepts too. No command of ours writes it. */
     TEXT(0, "");
 

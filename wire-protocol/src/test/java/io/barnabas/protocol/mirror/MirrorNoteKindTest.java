@@ -27,6 +27,13 @@ class MirrorNoteKindTest {
     }
 
     @Test
+    void eachKindHasItsOwnCode() {
+        for (var kind : MirrorNoteKind.values()) {
+            assertEquals(kind, MirrorNoteKind.of(kind.about("")));
+        }
+    }
+
+    @Test
     void theNotesOfReleasedCommandsBecomeFields() {
         assertSameNote(REPLICAS.about("").count(3), "sync.replicas", "3");
         assertSameNote(HELD_BACK.about("").count(0), "sync.held-back", "0");

@@ -231,8 +231,8 @@ final class WholeMigration {
         } else {
             workload.stopReaders();
         }
-        return operator.insist(
-                "mirror back --timeout 60 --yes", answer -> answer.text().contains("no way back"));
+        return operator.insist("mirror back --timeout 60 --quiet-time 1 --yes", answer -> answer.text()
+                .contains("no way back"));
     }
 
     /** Returns the permissions at the cluster that the applications should use. */

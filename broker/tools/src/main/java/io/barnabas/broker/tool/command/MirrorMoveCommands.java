@@ -1,6 +1,7 @@
 package io.barnabas.broker.tool.command;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -56,8 +57,9 @@ final class MirrorMoveCommands {
                     "mirror back",
                     "",
                     "Returns moved topics to the source, if their offsets can stay the same.",
-                    MirrorMoveCommands::waitingOptions,
-                    call -> run(call, mirror -> new BackCommand(mirror.migration())
+                    MirrorMoveCommands::backOptions,
+                    call -> run(call, mirror -> new BackCommand(
+                                    mirror.migration(), quietMs(call).orElse(StopSignal.OBSERVED.quietMs()))
                             .run(mirror.topics(), timeoutMs(call), mirror.isConfirmed()))));
 
     private MirrorMoveCommands() {}
@@ -76,6 +78,13 @@ final class MirrorMoveCommands {
                         TIMEOUT,
                         "how long each wait may take, such as for applications to stop; "
                                 + CutOverOptions.DEFAULT_TIMEOUT_MS / 1_000 + " if not given")
+                .withRequiredArg()
+                .describedAs("SECONDS");
+    }
+
+    private static void backOptions(OptionParser parser) {
+        waitingOptions(parser);
+        parser.accepts(QUIET_TIME, "consumers count as stopped after so long without a commit; 10 if not given")
                 .withRequiredArg()
                 .describedAs("SECONDS");
     }
@@ -115,14 +124,19 @@ final class MirrorMoveCommands {
         });
     }
 
-    private static StopSignal stopSignal(Call call) {
+    private static Optional<Long> quietMs(Call call) {
         var seconds = call.number(QUIET_TIME);
         if (seconds.orElse(1) < 1) {
             throw new IllegalArgumentException("--" + QUIET_TIME + " needs at least 1 second.");
         }
+        return seconds.map(time -> time * 1_000L);
+    }
+
+    private static StopSignal stopSignal(Call call) {
         // bin/barnabas sets this if the standard input is a terminal.
         boolean canAsk = call.streams().progress() && Boolean.getBoolean("barnabas.keyboard");
-        return seconds.map(time -> StopSignal.quietFor(time * 1_000L))
+        return quietMs(call)
+                .map(StopSignal::quietFor)
                 .orElse(canAsk ? StopSignal.confirmedBy(new StopQuestion(call.streams())) : StopSignal.OBSERVED);
     }
 

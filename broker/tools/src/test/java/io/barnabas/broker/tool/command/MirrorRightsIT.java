@@ -109,7 +109,9 @@ class MirrorRightsIT extends OnMirrorPair {
             var words = "may not describe the group foreign, so its offsets are not copied";
             assertEquals(0, target.shows("mirror sync", "foreign").code());
             assertEquals(3, target.committed("ours", "shared").offset());
-            assertTrue(target.done("mirror verify --topics shared").contains("were not compared: foreign."));
+            assertEquals(2, target.run("mirror verify --topics shared").code());
+            assertTrue(target.done("mirror verify --topics shared --accept uncopied-groups")
+                    .contains("were not compared: foreign."));
             target.refuses(CUT_OVER + "shared", words);
             target.refuses(CUT_OVER + "shared --yes", words);
             var moved = target.done(CUT_OVER + "shared --yes --json --accept uncopied-groups");

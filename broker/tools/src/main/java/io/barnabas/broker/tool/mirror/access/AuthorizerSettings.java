@@ -34,7 +34,7 @@ public record AuthorizerSettings(
     static final String UNUSED_NAME = "barnabas-permission-check";
 
     /** Throws ApiException if no broker answers. */
-    static AuthorizerSettings read(Client cluster) {
+    public static AuthorizerSettings read(Client cluster) {
         var brokers = configs(cluster);
         var className = agreed(brokers, configs -> Optional.of("authorizer.class.name")
                 .filter(configs::containsKey)

@@ -73,6 +73,8 @@ public final class VerifyCommand {
 
         var risks = new ArrayList<>(audit.missedRecords());
         risks.addAll(audit.lateChanges(originals));
+        risks.addAll(groups.findings());
+        risks.addAll(audit.droppedTopics(originals));
         risks.addAll(choice.unmatched(Stream.concat(names(topics, topic -> true).stream(), missing.stream())
                 .toList()));
         LastSync.failure(state).ifPresent(risks::add);

@@ -3,6 +3,10 @@ package io.barnabas.broker.tool.mirror.copy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.LogBound;
@@ -12,11 +16,13 @@ import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.groups.ForgottenConsumers;
 import io.barnabas.broker.tool.mirror.groups.LateCommits;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
+import io.barnabas.protocol.mirror.DeletedTopicNotes;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 import io.barnabas.protocol.mirror.WrittenBackBatches;
@@ -50,9 +56,16 @@ public final class MigrationAudit {
         return state.topics().stream().filter(topic -> choice.matches(topic.name()));
     }
 
+    private List<MirrorTopic> in(MirrorTopicState wanted) {
+        return topics().filter(topic -> topic.state() == wanted.code()).toList();
+    }
+
     private List<MirrorTopic> moved() {
-        return topics().filter(topic -> topic.state() == MirrorTopicState.MOVED.code())
-                .toList();
+        return in(MirrorTopicState.MOVED);
+    }
+
+    private static Set<String> names(List<MirrorTopic> topics) {
+        return topics.stream().map(MirrorTopic::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The records and markers that the source deleted before they were copied. It needs no source. */
@@ -86,9 +99,15 @@ public final class MigrationAudit {
 
     /** Late writes, late commits and topics without a copy, or that the source cannot be asked for them. */
     public List<MigrationFinding> atSource() {
+        return atSource(originals -> List.of());
+    }
+
+    private List<MigrationFinding> atSource(Function<SourceTopicListing, List<MigrationFinding>> more) {
         try {
             var originals = originals();
             var findings = new ArrayList<>(lateChanges(originals));
+            findings.addAll(droppedTopics(originals));
+            findings.addAll(more.apply(originals));
             for (var name : originals.withoutCopy(state, choice)) {
                 findings.add(MigrationFinding.of(
                         MigrationRisk.UNCOPIED_TOPICS,
@@ -144,8 +163,59 @@ public final class MigrationAudit {
         lateRecords(intact).forEach(late -> findings.add(late.finding()));
         if (!intact.isEmpty()) {
             findings.addAll(new LateCommits(migration).find(intact));
+            findings.addAll(new ForgottenConsumers(migration).atSource(names(intact)));
+        }
+        findings.addAll(new ForgottenConsumers(migration).here(names(in(MirrorTopicState.RETURNED))));
+        return findings;
+    }
+
+    /** Topics that were deleted here after a rehearsal or the way back. No sync copies them again. */
+    public List<MigrationFinding> droppedTopics(SourceTopicListing originals) {
+        var pattern = TopicChoice.of(state.newest().topicPattern());
+        return originals.names().stream()
+                .filter(name -> state.notes().containsKey(DeletedTopicNotes.unmovedKey(name))
+                        && pattern.matches(name)
+                        && choice.matches(name))
+                .map(name -> MigrationFinding.of(
+                        MigrationRisk.UNCOPIED_TOPICS,
+                        name,
+                        "The source's topic " + name
+                                + " was deleted here before it had moved. \"barnabas mirror recopy " + name
+                                + "\" copies it again."))
+                .toList();
+    }
+
+    /** What nobody would report after {@code finish}. */
+    List<MigrationFinding> beforeFinish() {
+        var findings = new ArrayList<MigrationFinding>();
+        for (var name : names(in(MirrorTopicState.CLOSED))) {
+            findings.add(
+                    MigrationFinding.of(
+                            MigrationRisk.UNCHECKED_SOURCE,
+                            "closed " + name,
+                            "The way back of " + name
+                                    + " is unfinished, so applications may have used the source. Repeat \"barnabas mirror back\"."));
+        }
+        // Without a moved topic, the operator gives up, and the applications stay at the source.
+        if (!moved().isEmpty()) {
+            findings.addAll(atSource(this::outdatedRehearsals));
         }
         return findings;
+    }
+
+    private List<MigrationFinding> outdatedRehearsals(SourceTopicListing originals) {
+        var detached = in(MirrorTopicState.DETACHED).stream()
+                .filter(topic -> hasOriginal(topic, originals))
+                .toList();
+        return lateRecords(detached).stream()
+                .map(range -> range.place().topic())
+                .map(
+                        name -> MigrationFinding.of(
+                                MigrationRisk.UNCOPIED_TOPICS,
+                                name,
+                                name
+                                        + " was only detached, and the source has newer records. Use \"barnabas mirror recopy\", and cut it over."))
+                .toList();
     }
 
     /** The moved topics that the source has neither deleted nor created again. */
@@ -172,8 +242,7 @@ public final class MigrationAudit {
 
     /** Up to the log ends, because with acks=1 a record is acknowledged before it is replicated. */
     public List<LateRange> lateRecords(List<MirrorTopic> moved) {
-        var names = moved.stream().map(MirrorTopic::name).toList();
-        return migration.source().partitions().bounds(names, LogBound.LOG_END).entrySet().stream()
+        return migration.source().partitions().bounds(names(moved), LogBound.LOG_END).entrySet().stream()
                 .map(end -> new LateRange(end.getKey(), lateFrom(end.getKey()), end.getValue()))
                 .filter(range -> range.to() > range.from() && !isWrittenBack(range))
                 .toList();

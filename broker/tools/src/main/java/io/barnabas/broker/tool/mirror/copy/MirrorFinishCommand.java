@@ -50,14 +50,10 @@ public final class MirrorFinishCommand {
                     + " \"barnabas topic delete\", or begin again with \"barnabas mirror recopy\".");
         }
         var warnings = warnings(state);
-        // Without a moved topic, the operator gives up, and the applications stay at the source.
-        if (!names(state, topic -> topic.state() == MirrorTopicState.MOVED.code())
-                .isEmpty()) {
-            var verdict =
-                    new FindingsVerdict(migration, new MigrationAudit(migration, state, TopicChoice.ALL).atSource());
-            verdict.requireClear();
-            warnings.addAll(verdict.accepted());
-        }
+        var verdict =
+                new FindingsVerdict(migration, new MigrationAudit(migration, state, TopicChoice.ALL).beforeFinish());
+        verdict.requireClear();
+        warnings.addAll(verdict.accepted());
         warnings.forEach(migration.output()::warn);
         var what = "the source " + state.newest().sourceClusterId() + ", and the way back to it.";
         if (confirmed) {

@@ -145,10 +145,6 @@ final class NewCopies {
     /** Returns the changes that were made. */
     static List<MirrorTopicChange> send(
             MirrorClusters migration, MirrorAction action, Collection<MirrorTopicChange> changes, SyncReport report) {
-        if (action == MirrorAction.RECOPY) {
-            new AclSync(migration, report)
-                    .beforeRecopy(changes.stream().map(MirrorTopicChange::name).toList(), true);
-        }
         List<MirrorTopicChange> made = new ArrayList<>();
         for (var some : RequestPortions.of(changes, RECORDS_AT_ONCE, NewCopies::records)) {
             try {

@@ -7,14 +7,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.text.Spelling;
 import io.barnabas.broker.text.Table;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
+import io.barnabas.broker.tool.mirror.groups.ForgottenConsumers;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -87,6 +90,13 @@ public final class RecopyCommand {
         offsets.putAll(fromOffsets);
         FromOffsets.check(source, offsets, copies.changes().keySet(), report);
         copies.beginAt(offsets);
+        var returned = old.stream()
+                .filter(copy -> copy.state() == MirrorTopicState.RETURNED.code())
+                .map(MirrorTopic::name)
+                .collect(Collectors.toSet());
+        // The offsets here are the only trace of such a group, and they go with the copy.
+        new FindingsVerdict(migration, new ForgottenConsumers(migration).here(returned)).requireClear();
+        new AclSync(migration, report).beforeRecopy(all, confirmed);
         if (confirmed) {
             NewCopies.send(migration, MirrorAction.RECOPY, copies.changes().values(), report);
             if (!report.problems().isEmpty()) {

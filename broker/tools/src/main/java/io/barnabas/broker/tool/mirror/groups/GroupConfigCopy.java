@@ -95,7 +95,7 @@ public final class GroupConfigCopy {
     private boolean needsLook(String group) {
         return groups.isShare(group)
                 || groups.isOfType(group, "streams")
-                || (configured.isEmpty() && groups.isOfType(group, "consumer"));
+                || (configured.isEmpty() && groups.hasNewProtocol(group));
     }
 
     /** The source may be cleaned up after a group has left it, and that must not take its configs away here. */

@@ -156,6 +156,11 @@ public final class GroupPositions {
                 && type.equalsIgnoreCase(found.groupType().isEmpty() ? found.protocolType() : found.groupType());
     }
 
+    /** A classic group has the protocol "consumer" too, but no configs. */
+    boolean hasNewProtocol(String group) {
+        return lists(group) && listed.get(group).groupType().equalsIgnoreCase("consumer");
+    }
+
     /** Whether it is a share group in only one of two clusters that have it. All other kinds take the same offsets. */
     public boolean clashesWith(GroupPositions other, String group) {
         return lists(group) && other.lists(group) && isShare(group) != other.isShare(group);

@@ -16,6 +16,7 @@ import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
+import io.barnabas.broker.tool.mirror.groups.GroupPositions;
 import io.barnabas.broker.tool.mirror.groups.GroupWriteBack;
 import io.barnabas.broker.tool.mirror.groups.LateCommits;
 import io.barnabas.protocol.ApiException;
@@ -29,10 +30,17 @@ public final class BackCommand {
     private final MirrorClusters migration;
     private final AlterMirrorCalls changes;
     private final BackRights rights;
+    private final long quietMs;
     private final SourceWriteBack returning;
     private final Set<String> warnings = new HashSet<>();
 
     public BackCommand(MirrorClusters migration) {
+        this(migration, StopSignal.SETTLING_MS);
+    }
+
+    /** Consumers count as stopped after so long without a commit. */
+    public BackCommand(MirrorClusters migration, long quietMs) {
+        this.quietMs = quietMs;
         this.migration = migration;
         this.changes = new AlterMirrorCalls(migration);
         this.rights = new BackRights(migration);
@@ -106,8 +114,10 @@ public final class BackCommand {
         if (!topics.isEmpty()) {
             BackRules.collect(findings, () -> rights.require(topics).ifPresent(this::warnOnce));
             findings.addAll(new GroupWriteBack(migration).obstacles(topics.names()));
-            // Once the way back has begun, the offsets at the source may be ours.
-            findings.addAll(new LateCommits(migration).repeats(notBegun(topics).topics()));
+            // While the way back is under way, the offsets at the source may be ours.
+            var inUse = topics.where(topic -> topic.state() == MirrorTopicState.MOVED.code()
+                    || BackNote.of(topics.state(), topic).isEmpty());
+            findings.addAll(new LateCommits(migration).repeats(inUse.topics()));
             findings.addAll(choice.unmatched(MirrorSync.namesHere(migration)));
             findings.addAll(new PermissionCheck(migration).beforeBack(topics.names()));
             findings.addAll(TopicsLeftBehind.find(migration, topics.state(), choice));
@@ -131,7 +141,7 @@ public final class BackCommand {
             var topics = look(names);
             requireNoObstacles(topics, BackRules.check(migration, topics), choice);
         });
-        waiting.until(() -> GroupHandover.requireNoMembers(migration.target(), names, "here"));
+        waiting.until(() -> requireStoppedConsumers(names));
         waiting.until(() -> {
             // In a turn, so that a request that arrives late cannot close what has been opened again.
             changes.send(
@@ -146,6 +156,25 @@ public final class BackCommand {
                     .remember();
             changes.send(MirrorAction.NOTE, notBegun(topics), turn, BackNote.BEGUN::addTo);
         });
+    }
+
+    /** A consumer with assign() is no member, so only its commits show it. */
+    private void requireStoppedConsumers(Set<String> names) {
+        GroupHandover.requireNoMembers(migration.target(), names, "here");
+        var before = GroupPositions.at(migration.target(), names);
+        if (before.isEmpty()) {
+            return;
+        }
+        migration.output().progress("No group may commit here for " + quietMs / 1_000 + " s.");
+        migration.clock().pause(quietMs);
+        if (migration.clock().isInterrupted()) {
+            throw CutOverPhrases.refusal("Interrupted.");
+        }
+        var committing = GroupPositions.at(migration.target(), names);
+        before.forEach(committing::remove);
+        if (!committing.isEmpty()) {
+            throw StepRepeater.notYet("Groups still commit here: " + CutOverPhrases.some(committing.keySet()) + ".");
+        }
     }
 
     private void complete(Set<String> names, StepRepeater waiting) {

@@ -85,7 +85,9 @@ final class CutOverPlan {
     private void withSource(MigrationAudit audit) {
         var source = migration.source();
         var copying = toMove.in(MirrorTopicState.COPYING);
-        var uncopied = audit.originals().withoutCopy(chosen.state(), options.topics());
+        var originals = audit.originals();
+        findings.addAll(audit.droppedTopics(originals));
+        var uncopied = originals.withoutCopy(chosen.state(), options.topics());
         var names = copying.names();
         names.addAll(uncopied);
         findings.addAll(options.topics()
@@ -99,7 +101,11 @@ final class CutOverPlan {
         var unfenced = new TreeSet<>(names);
         unfenced.removeAll(copying.with(MirrorFence.SET).names());
         if (options.writers() == WriterExclusion.FENCED && !unfenced.isEmpty()) {
-            check(() -> newAcls.addAll(new FencePlan(migration, options.allowsEveryone()).acls(unfenced)));
+            check(() -> {
+                var fence = new FencePlan(migration, options.allowsEveryone());
+                newAcls.addAll(fence.acls(unfenced));
+                fence.doubt().ifPresent(findings::add);
+            });
         }
         var permissions = new PermissionCheck(migration);
         check(() -> findings.addAll(permissions.beforeCutOver(names)));

@@ -10,6 +10,8 @@ import java.util.TreeSet;
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.access.AclAdmin;
 import io.barnabas.broker.tool.mirror.FenceNotes;
+import io.barnabas.broker.tool.mirror.MigrationFinding;
+import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.ReportedOperations;
 import io.barnabas.broker.tool.mirror.access.AclCoverage;
@@ -46,6 +48,17 @@ final class FencePlan {
         return List.copyOf(FenceNotes.acls(notes(topics)));
     }
 
+    /** Redpanda, for one, stores and lists ACLs also if it enforces none. */
+    Optional<MigrationFinding> doubt() {
+        return AuthorizerSettings.read(source).isKafkas()
+                ? Optional.empty()
+                : Optional.of(
+                        MigrationFinding.of(
+                                MigrationRisk.UNKNOWN_PERMISSIONS,
+                                "write block",
+                                "The source does not name one of Kafka's authorizers, so it may list the write block without enforcing it. Make sure yourself that producers stop, and use --writers-stopped."));
+    }
+
     /** The notes for these topics. Only reads. */
     Map<String, String> notes(Collection<String> topics) {
         var existing = new SourceAcls(source).all();
@@ -75,10 +88,10 @@ final class FencePlan {
                                 noAcl + ", and hides its value of " + AuthorizerSettings.ALLOW_EVERYONE
                                         + ". If it is true, the write block would lock out the readers too,"
                                         + " unless an ACL allows them first. Name the value with --allow-everyone true or false."));
-        if (isOpen && settings.foreignClass().isPresent()) {
+        if (isOpen && !settings.isKafkas()) {
             throw CutOverPhrases.refusal(
                     noAcl + ", so the write block needs an ACL that allows everybody to read. With the authorizer "
-                            + settings.foreignClass().get()
+                            + settings.foreignClass().orElse("of the source, which it does not name")
                             + ", that may grant something new. Give the readers ACLs at the source, or use --writers-stopped.");
         }
         return isOpen;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.broker.client.ConfigAdmin;
 import io.barnabas.broker.client.LogBound;
@@ -13,6 +14,7 @@ import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit.LateRange;
 import io.barnabas.broker.tool.mirror.groups.LateCommits;
@@ -98,6 +100,7 @@ public final class FetchLateCommand {
                         place + " exists only at the source. Add partitions to the topic here."));
             } else {
                 addRisks(plan, range, policies.get(place.topic()).contains("compact"), findings);
+                tornTransaction(plan.topics(), range).ifPresent(findings::add);
                 var limits = LatePartitionFetch.limitsHere(migration, place.topic());
                 long from = Math.max(range.from(), plan.starts().get(place));
                 LatePartitionFetch.read(
@@ -108,6 +111,26 @@ public final class FetchLateCommand {
         }
         findings.addAll(new LateCommits(migration).unmendable(plan.topics().topics()));
         return findings;
+    }
+
+    /** A forced cut-over aborts what is open in the copy, and the source may commit that together with late records. */
+    private Optional<MigrationFinding> tornTransaction(ChosenTopics topics, LateRange range) {
+        var place = range.place();
+        long movedAt = topics.movedAt(place);
+        if (!topics.state().topic(place.topic()).forced() || topics.led(place).lastStable() <= movedAt) {
+            return Optional.empty();
+        }
+        return new StoredBatchReader(migration.target())
+                .sample(Map.of(place, movedAt), StoredBatchReader.Isolation.COMMITTED).get(place).aborted().stream()
+                        .filter(aborted -> aborted.firstOffset() < movedAt)
+                        .findFirst()
+                        .map(aborted -> MigrationFinding.of(
+                                MigrationRisk.MISSED_RECORDS,
+                                "torn " + place + " " + movedAt,
+                                "The forced cut-over has aborted the transaction at offset " + aborted.firstOffset()
+                                        + " of " + place
+                                        + ". If the source has committed it, only its records from offset " + movedAt
+                                        + " on are fetched."));
     }
 
     private static void addRisks(LatePlan plan, LateRange range, boolean isCompacted, List<MigrationFinding> findings) {

@@ -89,6 +89,11 @@ final class LatePartitionFetch {
 
     /** A leader copies until it learns of the move, so the first late records may be here already, at their offsets. */
     private void findCopied(ChosenTopics topics, long to) {
+        var movedAt = state.topic(place.topic()).movedAtOffsets();
+        if (place.partition() >= movedAt.size() || movedAt.get(place.partition()) < 0) {
+            // It was added after the move, so its epochs began at 0 although nothing was copied.
+            return;
+        }
         var led = topics.led(place);
         long end = Math.min(to, led.logEnd());
         int firstEpoch = state.topic(place.topic()).firstEpoch();

@@ -83,7 +83,7 @@ final class OldTransactions {
                         + (id == null ? "the producer id " + open.producerId() : "the transactional id " + id)
                         + " at offset " + open.offset() + ", whose first record is "
                         + SyncPhrases.duration(open.ageMs() / 1_000)
-                        + " old. Let its application end it, or use Kafka's \"kafka-transactions.sh "
+                        + " old. Let its application end it, or use a current Kafka's \"kafka-transactions.sh "
                         + (id == null ? "find-hanging" : "forceTerminateTransaction")
                         + "\". Otherwise the stopped applications may wait for it in vain.");
     }
