@@ -1,7 +1,6 @@
 package io.barnabas.broker.simulation;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 
 import io.barnabas.protocol.TopicPartition;
@@ -69,7 +68,9 @@ final class MigratingClassicMember extends MigratingReader {
 
     private static byte[] withoutUserData(ByteBuffer begun) {
         begun.putInt(-1);
-        return Arrays.copyOf(begun.array(), begun.position());
+        var bytes = new byte[begun.position()];
+        begun.get(0, bytes);
+        return bytes;
     }
 
     @Override

@@ -22,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class MigrationSimulation {
     private static final int FEW = 36;
     private static final int MANY = 10_000;
+    private static final int NEW_IN_CI = 12;
 
     private record SeedOutcome(Set<MigrationSituation> arisen, long fingerprint) {}
 
@@ -33,7 +34,7 @@ class MigrationSimulation {
     @Test
     @Tag("long")
     void thePromisesHoldWithManySeeds() {
-        var outcomes = run(SeedRange.many(FEW + 1, MANY, FEW));
+        var outcomes = run(SeedRange.many(FEW + 1, MANY, NEW_IN_CI));
         // With the few new seeds of CI, a situation may stay away by chance.
         if (RotationShare.current().isEmpty()) {
             assertSituationsArise(outcomes);

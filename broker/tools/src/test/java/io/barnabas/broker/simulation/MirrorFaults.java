@@ -6,7 +6,7 @@ import java.util.List;
 /** Random faults of both clusters and of the network between them. None loses a committed record, and each ends. */
 final class MirrorFaults {
     private static final long WITHIN_MS = 5_000;
-    private static final long MAX_OUTAGE_MS = 4_000;
+    static final long MAX_OUTAGE_MS = 4_000;
 
     private final EventQueue events;
     private final Site source;

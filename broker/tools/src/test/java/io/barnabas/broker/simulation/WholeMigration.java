@@ -100,7 +100,7 @@ final class WholeMigration {
         }
         world.arisen().add(home == SOURCE ? MigrationSituation.WENT_BACK : MigrationSituation.FINISHED);
         operator.calm();
-        checkPermissions(home);
+        checkPermissions(home, intended);
         world.promises().checkRecordsAndGroups(workload.drain(home));
         checkNoFalseAlarm();
         if (world.promises().acceptedRisks().isEmpty()) {
@@ -141,7 +141,7 @@ final class WholeMigration {
 
     private void copy() {
         operator.insist("mirror start --yes --from " + shell.sourceServers());
-        checkPermissions(SOURCE);
+        checkPermissions(SOURCE, intended);
         time.passUpTo(2_000);
         if (missesRecords) {
             deleteUncopiedRecords();
@@ -151,11 +151,14 @@ final class WholeMigration {
             workload.addWrittenTopic(MigrationWorkload.TOPICS.get(2));
         }
         addRules(SOURCE, sourceRules, events.chance(0.3) ? 2 : 0);
+        // To keep a permission that the source has withdrawn is no gain, until the cut-over makes it last.
+        var kept = new HashSet<>(intended.atTarget());
+        kept.addAll(intended.atSource());
         intended = new IntendedPermissions(probe(SOURCE), intended.atTarget(), intended.superUsers());
         workload.startWriters(SOURCE, intended.atSource());
         if (events.chance(0.5)) {
             operator.insist("mirror sync");
-            checkPermissions(SOURCE);
+            checkPermissions(SOURCE, new IntendedPermissions(intended.atSource(), kept, intended.superUsers()));
         }
         operator.attempt(world.anyOf(LOOKS));
     }
@@ -170,6 +173,8 @@ final class WholeMigration {
         operator.calm();
         long copied = workload.write(SOURCE, place);
         time.poll("the copy has begun", () -> world.target().highWatermark(place) == copied);
+        // The end of an earlier outage would end this one.
+        time.pass(MirrorFaults.MAX_OUTAGE_MS);
         faults.beginOutage();
         // A fetch that waits at the source must not take the records along.
         time.pass(2_000);
@@ -190,7 +195,7 @@ final class WholeMigration {
         if (events.chance(0.25)) {
             workload.runForgottenJob(any -> true);
         }
-        var granted = checkPermissions(TARGET);
+        var granted = checkPermissions(TARGET, intended);
         if (events.chance(0.7)) {
             workload.start(TARGET, granted);
         }
@@ -236,12 +241,12 @@ final class WholeMigration {
     }
 
     /** Returns the permissions at the cluster that the applications should use. */
-    private Set<ObservedPermission> checkPermissions(ClusterRole home) {
+    private Set<ObservedPermission> checkPermissions(ClusterRole home, IntendedPermissions wanted) {
         var other = home == SOURCE ? TARGET : SOURCE;
         var granted = probe(home);
-        world.promises().checkNoneGained(intended, other, probe(other));
-        world.promises().checkNoneGained(intended, home, granted);
-        world.promises().checkNoneLost(intended, home, granted);
+        world.promises().checkNoneGained(wanted, other, probe(other));
+        world.promises().checkNoneGained(wanted, home, granted);
+        world.promises().checkNoneLost(wanted, home, granted);
         return granted;
     }
 

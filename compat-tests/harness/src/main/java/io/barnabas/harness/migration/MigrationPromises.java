@@ -95,7 +95,7 @@ public final class MigrationPromises {
                 .allMatch(group -> group.unread(log).findAny().isEmpty());
     }
 
-    /** @param log what a new consumer with read_committed gets where the applications are now, in its order */
+    /** Takes what a new consumer with read_committed gets where the applications are now, in its order */
     public synchronized void checkRecordsAndGroups(List<ObservedRecord> log) {
         requireExcused(Stream.concat(
                 written.compare(log).stream(),

@@ -1,9 +1,10 @@
 package io.barnabas.harness.migration;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -14,18 +15,23 @@ import java.util.stream.Stream;
 final class ProcessedRecords {
     private final ObservedGroup group;
     private final Set<ObservedRecord> processed = new LinkedHashSet<>();
-    private final Set<ObservedRecord> committed = new HashSet<>();
+    /** With the number of moves before the commit. */
+    private final Map<ObservedRecord, Integer> committed = new HashMap<>();
+
     private final List<RepeatedDelivery> repeats = new ArrayList<>();
-    private Set<ObservedRecord> committedAtMove = Set.of();
+    /** What was committed at each move of the group. */
+    private final List<Set<ObservedRecord>> moves = new ArrayList<>();
+
     private ClusterRole cluster = ClusterRole.SOURCE;
 
-    private record RepeatedDelivery(ObservedRecord record, ClusterRole cluster, Set<ObservedRecord> committedAtMove) {
+    private record RepeatedDelivery(
+            ObservedRecord record, ClusterRole cluster, List<Set<ObservedRecord>> movesSinceCommit) {
         boolean wasBehindUnfinished(List<ObservedRecord> log) {
-            return committedAtMove.contains(record)
-                    && log.stream()
-                            .filter(record::isBeside)
-                            .takeWhile(other -> !other.equals(record))
-                            .anyMatch(other -> !committedAtMove.contains(other));
+            var earlier = log.stream()
+                    .filter(record::isBeside)
+                    .takeWhile(other -> !other.equals(record))
+                    .toList();
+            return movesSinceCommit.stream().anyMatch(finished -> !finished.containsAll(earlier));
         }
     }
 
@@ -36,11 +42,12 @@ final class ProcessedRecords {
     void processed(ClusterRole at, ObservedRecord record) {
         if (at != cluster) {
             cluster = at;
-            committedAtMove = Set.copyOf(committed);
+            moves.add(Set.copyOf(committed.keySet()));
         }
         processed.add(record);
-        if (committed.remove(record)) {
-            repeats.add(new RepeatedDelivery(record, at, committedAtMove));
+        var movesBefore = committed.remove(record);
+        if (movesBefore != null) {
+            repeats.add(new RepeatedDelivery(record, at, List.copyOf(moves.subList(movesBefore, moves.size()))));
         }
     }
 
@@ -54,7 +61,7 @@ final class ProcessedRecords {
     }
 
     void committed(ObservedRecord record) {
-        committed.add(record);
+        committed.put(record, moves.size());
     }
 
     Stream<ObservedRecord> unread(List<ObservedRecord> log) {
