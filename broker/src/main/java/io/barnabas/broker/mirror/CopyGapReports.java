@@ -31,7 +31,7 @@ final class CopyGapReports {
     /** What the source had deleted before the copy began, or the operator has left out, is no loss. */
     void beforeJump(MirrorCopy copy, long to, Runnable done, Consumer<String> failed) {
         long from = Math.max(copy.logEnd(), copy.fromOffset);
-        if (to <= from || (copy.logEnd() == 0 && !copy.hasBegun)) {
+        if (to <= from || (copy.logEnd() == 0 && !copy.hasBegun && copy.fromOffset != 0)) {
             done.run();
             return;
         }

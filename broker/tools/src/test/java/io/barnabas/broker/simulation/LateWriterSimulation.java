@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Producers that do not stop when the cut-over asks for it. */
+/** Producers that write when the migration does not look. */
 class LateWriterSimulation {
     private static final long GAP_MS = 25_000;
 
@@ -119,6 +119,21 @@ class LateWriterSimulation {
             assertEquals(
                     List.of(written.get(1), written.get(0), written.get(2)),
                     CommittedFetch.all(run.time, run.target, place));
+        });
+    }
+
+    @Test
+    void anEmptyCopyCountsWhatItMissesAcrossARestart() {
+        run(1, run -> {
+            var place = run.createSpecial(Map.of());
+            run.operator.start();
+            run.faults.beginOutage();
+            run.target.crash(run.target.partition(place).leader(), Crash.KILL);
+            run.source.deleteRecords(place, run.producer(run.source).write(place, "one", "two"));
+            run.faults.endOutage();
+            run.awaitCopy(place);
+            run.target.awaitRest();
+            run.requireRefusal("deleted 2 records");
         });
     }
 

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.client.RequestPortions;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -27,15 +28,21 @@ public final class ImportedEntries {
     private static final int NOTE_DIGITS = 2;
     private static final int VERSION_DIGITS = 8;
 
+    /** So many fit into a note. Users can choose names that all fall into one, which then goes on in further parts. */
+    private static final int HASHES_PER_PART = 1_390;
+
     private final String prefix;
     private final Map<String, SortedSet<String>> hashes = new TreeMap<>();
+    private final Map<String, Integer> parts = new TreeMap<>();
     private final Set<String> changed = new TreeSet<>();
 
     public ImportedEntries(String kind, Map<String, String> notes) {
         prefix = MirrorNoteKind.SYNCED.keyFor(kind + ".");
         notes.forEach((key, value) -> {
             if (key.startsWith(prefix)) {
-                hashes.put(key, new TreeSet<>(List.of(value.split(" "))));
+                var first = key.substring(0, Math.min(key.length(), prefix.length() + NOTE_DIGITS));
+                hashes.computeIfAbsent(first, any -> new TreeSet<>()).addAll(List.of(value.split(" ")));
+                parts.merge(first, 1, Integer::sum);
             }
         });
     }
@@ -110,10 +117,23 @@ public final class ImportedEntries {
 
     /** Call this before a thing is made and after it is removed, so that a killed sync leaves none unremembered. */
     public void save(MirrorClusters migration) {
+        migration.note(takeChanges());
+    }
+
+    /** The new values of notes; null removes one. */
+    Map<String, String> takeChanges() {
         Map<String, String> notes = new TreeMap<>();
-        changed.forEach(key -> notes.put(key, hashes.get(key).isEmpty() ? null : String.join(" ", hashes.get(key))));
-        migration.note(notes);
+        for (var key : changed) {
+            var portions = RequestPortions.of(hashes.get(key), HASHES_PER_PART);
+            int count = parts.merge(key, portions.size(), Math::max);
+            for (int part = 0; part < count; part++) {
+                notes.put(
+                        part == 0 ? key : key + "." + part,
+                        part < portions.size() ? String.join(" ", portions.get(part)) : null);
+            }
+        }
         changed.clear();
+        return notes;
     }
 
     private String note(String hash) {

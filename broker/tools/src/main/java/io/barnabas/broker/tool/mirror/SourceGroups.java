@@ -38,17 +38,6 @@ public final class SourceGroups {
                 && !group.groupState().equalsIgnoreCase("Dead");
     }
 
-    /**
-     * The committed offsets on some topics, without waiting for transactions. Groups without any are left out.
-     *
-     * @param groups null for all
-     */
-    public static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> lastOffsets(
-            Client client, Predicate<String> topics, Collection<String> groups) {
-        var admin = client.groups();
-        return look(admin, topics, groups == null ? admin.listComplete().keySet() : groups);
-    }
-
     private static SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> look(
             GroupAdmin admin, Predicate<String> topics, Collection<String> groups) {
         var results = admin.offsets().committed(groups, topics, PendingOffsets.TAKE_OLD, RetryWindow.USUAL_MS);

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.broker.tool.mirror.access.PermissionDifference.Kind;
+import io.barnabas.broker.tool.mirror.groups.TargetGroups;
 import io.barnabas.protocol.acl.AclBinding;
 import io.barnabas.protocol.acl.AclResourceType;
 import io.barnabas.protocol.acl.ResourcePattern;
@@ -32,8 +32,7 @@ final class AclSideEffects {
         ofSource.addAll(both.sharedResources());
         if (!own.isEmpty()) {
             // A group that reads only copies is a trial, or has come from the source.
-            SourceGroups.lastOffsets(both.target().client(), both::isOwn, null).keySet().stream()
-                    .filter(group -> !both.sourceGroups().contains(group))
+            TargetGroups.own(both.target().client(), both.state())
                     .forEach(group -> own.add(AclCoverage.literal(AclResourceType.GROUP, group)));
         }
     }

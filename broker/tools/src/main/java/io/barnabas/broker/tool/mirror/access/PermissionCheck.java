@@ -13,6 +13,7 @@ import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.acl.AclBinding;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.acl.AclResourceType;
 
 /** Compares who may do what at the source and here. It only reads, and throws ApiException if a cluster is silent. */
@@ -93,6 +94,23 @@ public final class PermissionCheck {
         var findings = PermissionFindings.doubts(both);
         findings.addAll(PermissionFindings.ofWayBack(forward.keySet()));
         return findings;
+    }
+
+    /** What is fetched late may come from users whom only the source lets write or commit. */
+    public List<MigrationFinding> beforeLateFetch(Set<String> topics) {
+        var both = look(migration.source());
+        var losses = differences(both, both.target().acls(), topics, false).stream()
+                .filter(difference -> difference.kind() == PermissionDifference.Kind.LOSS && changesData(difference))
+                .toList();
+        return List.copyOf(PermissionFindings.ofLateFetch(losses));
+    }
+
+    private static boolean changesData(PermissionDifference difference) {
+        var resource = difference.resource();
+        boolean isGroup = resource.type() == AclResourceType.GROUP;
+        return (isGroup || AclCoverage.isOneTopic(resource))
+                && difference.grants().stream().anyMatch(grant -> grant.operations()
+                        .contains(isGroup ? AclOperation.READ : AclOperation.WRITE));
     }
 
     /** Sentences for a plan, which say whom the last check has not compared. */

@@ -44,6 +44,18 @@ final class PermissionFindings {
         return worded(differences, PermissionFindings::backward).values();
     }
 
+    static Collection<MigrationFinding> ofLateFetch(Collection<PermissionDifference> losses) {
+        return worded(
+                        losses,
+                        (alike, resources) -> MigrationFinding.of(
+                                MigrationRisk.GAINED_PERMISSIONS,
+                                "late " + subject(alike),
+                                "Only the source allows this on " + resources + ": "
+                                        + some(alike.grants().stream().map(PermissionFindings::words), "; ")
+                                        + ". What they wrote or committed there would be fetched too, so check it first."))
+                .values();
+    }
+
     private static Map<PermissionDifference, MigrationFinding> worded(
             Collection<PermissionDifference> differences, BiFunction<Alike, String, MigrationFinding> wording) {
         Map<Alike, List<PermissionDifference>> groups = new LinkedHashMap<>();
@@ -169,6 +181,13 @@ final class PermissionFindings {
                     "kinds of ACLs",
                     "Some ACLs of the source are of a kind that is unknown here. Make ACLs here that replace them."));
         }
+        source.idleNetworks()
+                .forEach(
+                        host -> doubts.add(
+                                unknown(
+                                        "network " + host,
+                                        "ACLs of the source have the host " + host
+                                                + ". Before Kafka 4.4 a network matches nobody, but here it does. Remove them there.")));
         if (both.target().hidesAcls()
                 || both.target().settings().allowsEveryone().isEmpty()) {
             doubts.add(unknown(

@@ -19,6 +19,9 @@ final class ReportedAccess {
     private static final AclBinding ALL = AclBinding.allOn(ResourcePattern.ANY);
     private static final long SPREAD_MS = 15_000;
 
+    /** The metadata.version 4.4-IV1. */
+    private static final int LEVEL_WITH_NETWORKS = 32;
+
     /** The answer to DescribeAcls. */
     enum Listing {
         COMPLETE,
@@ -94,6 +97,21 @@ final class ReportedAccess {
             settings = AuthorizerSettings.read(cluster);
         }
         return settings;
+    }
+
+    /** The hosts of ACLs that are networks, if the cluster may compare them as plain text. */
+    List<String> idleNetworks() {
+        var networks = acls.stream()
+                .map(AclBinding::host)
+                .filter(host -> host.contains("/"))
+                .distinct()
+                .toList();
+        boolean knowsNetworks = !networks.isEmpty()
+                && cluster.cluster().versions(cluster.brokerIds()).values().stream()
+                        .flatMap(answer -> answer.finalizedFeatures().stream())
+                        .anyMatch(feature -> feature.name().equals("metadata.version")
+                                && feature.maxVersionLevel() >= LEVEL_WITH_NETWORKS);
+        return knowsNetworks ? List.of() : networks;
     }
 
     static boolean isOfUnknownKind(AclBinding acl) {

@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 import io.barnabas.broker.client.Client;
 import io.barnabas.broker.client.MirrorAlteration;
 import io.barnabas.broker.client.RequestPortions;
+import io.barnabas.broker.client.Topics;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.copy.SyncReport.Copied;
@@ -145,6 +147,33 @@ final class NewCopies {
     /** Returns the changes that were made. */
     static List<MirrorTopicChange> send(
             MirrorClusters migration, MirrorAction action, Collection<MirrorTopicChange> changes, SyncReport report) {
+        if (!changes.isEmpty()) {
+            markUntrimmed(migration.source(), changes);
+        }
+        return sendInParts(migration, action, changes, report);
+    }
+
+    /** A leader with an empty log could not tell otherwise that the source deleted records after the copy had begun. */
+    private static void markUntrimmed(Client source, Collection<MirrorTopicChange> changes) {
+        var owners = new TreeMap<TopicPartition, MirrorTopicChange>();
+        for (var change : changes) {
+            IntStream.range(0, change.partitionCount())
+                    .forEach(index -> owners.put(new TopicPartition(change.name(), index), change));
+            change.partitions().forEach(chosen -> owners.remove(new TopicPartition(change.name(), chosen.index())));
+        }
+        source.partitions().offsetsNow(owners.keySet(), Topics.EARLIEST).forEach((place, start) -> {
+            if (start == 0) {
+                owners.get(place)
+                        .partitions()
+                        .add(new MirrorPartitionChange()
+                                .index(place.partition())
+                                .offset(0));
+            }
+        });
+    }
+
+    private static List<MirrorTopicChange> sendInParts(
+            MirrorClusters migration, MirrorAction action, Collection<MirrorTopicChange> changes, SyncReport report) {
         List<MirrorTopicChange> made = new ArrayList<>();
         for (var some : RequestPortions.of(changes, RECORDS_AT_ONCE, NewCopies::records)) {
             try {
@@ -158,7 +187,7 @@ final class NewCopies {
                             .add("The topic " + some.get(0).name() + " is not copied in full: " + e.getMessage());
                 } else {
                     RequestPortions.of(some, (some.size() + 1) / 2)
-                            .forEach(half -> made.addAll(send(migration, action, half, report)));
+                            .forEach(half -> made.addAll(sendInParts(migration, action, half, report)));
                 }
             }
         }

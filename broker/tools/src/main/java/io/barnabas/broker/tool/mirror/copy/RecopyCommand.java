@@ -87,6 +87,8 @@ public final class RecopyCommand {
             copies.changes().get(name).topicId(id);
             table.row(name, "deleted", 0);
         });
+        // A 0 only says where the source began at that time.
+        offsets.values().removeIf(offset -> offset == 0);
         offsets.putAll(fromOffsets);
         FromOffsets.check(source, offsets, copies.changes().keySet(), report);
         copies.beginAt(offsets);

@@ -73,6 +73,7 @@ public final class GroupConfigCopy {
         theirs = new GroupConfigListing(source, names);
         ours = new GroupConfigListing(migration.target(), names);
         names.forEach(this::plan);
+        spareOwnGroups(withNotes);
         if (configured.isEmpty()
                 && groups.listed().stream().anyMatch(groups::isShare)
                 && source.supports(ApiKey.LIST_CONFIG_RESOURCES, 1)) {
@@ -90,6 +91,24 @@ public final class GroupConfigCopy {
         return names.stream()
                 .filter(new GroupConfigListing(source, names)::isRefused)
                 .toList();
+    }
+
+    /** A dead-letter topic, for one, would send the records of such a group to a user of the source. */
+    private void spareOwnGroups(MirrorState state) {
+        if (changes.isEmpty()) {
+            return;
+        }
+        for (var group : TargetGroups.own(migration.target(), state)) {
+            var configs = changes.remove(group);
+            if (configs != null) {
+                report(
+                        mayShare(group),
+                        "own group " + group,
+                        "The group " + group + " reads topics here that are no copies, so it does not get the source's "
+                                + String.join(", ", configs.keySet())
+                                + ". If it is the same application, set that here.");
+            }
+        }
     }
 
     private boolean needsLook(String group) {

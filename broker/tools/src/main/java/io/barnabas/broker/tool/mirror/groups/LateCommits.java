@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 import io.barnabas.broker.client.CommittedPosition;
 import io.barnabas.broker.tool.mirror.MigrationFinding;
+import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -133,7 +134,10 @@ public final class LateCommits {
                                 ? "It has members here. Stop them, and repeat the command."
                                 : error.message();
                 };
-        return MigrationFinding.obstacle("The late commits of the group " + group + " cannot be fetched. " + why);
+        return MigrationFinding.of(
+                MigrationRisk.LATE_COMMITS,
+                "unfetched " + group,
+                "The late commits of the group " + group + " cannot be fetched. " + why);
     }
 
     private void say(SortedMap<String, SortedMap<TopicPartition, CommittedPosition>> changes, boolean confirmed) {

@@ -17,6 +17,7 @@ import io.barnabas.broker.tool.mirror.check.VerificationDepth;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
+import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.record.Compression;
 import io.barnabas.protocol.record.Record;
@@ -34,6 +35,8 @@ final class BackRules {
 
     private static final long MS_PER_PARTITION = 100;
     private static final long BYTES_PER_MS = 1_000;
+
+    private static final int FETCH_OF_KAFKA_3_7 = 16;
 
     private final MirrorClusters migration;
     private final ChosenTopics topics;
@@ -83,6 +86,7 @@ final class BackRules {
         var from = checkEnds(source);
         var configs = source.configs().ofTopics(topics.names());
         var reader = new StoredBatchReader(migration.target());
+        boolean allReplicasSuffice = source.supports(ApiKey.FETCH, FETCH_OF_KAFKA_3_7);
         var all = new ArrayList<SourceWriteLimits>();
         for (var theirs : metadata.all()) {
             var topic = topics.state().topic(theirs.name());
@@ -105,7 +109,7 @@ final class BackRules {
             }
             theirs.partitions().stream()
                     .filter(each -> written.contains(each.partitionIndex()))
-                    .forEach(limits::add);
+                    .forEach(each -> limits.add(each, allReplicasSuffice));
             partitions += written.size();
             all.add(limits);
         }

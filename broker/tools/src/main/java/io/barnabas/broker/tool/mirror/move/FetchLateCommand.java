@@ -14,6 +14,7 @@ import io.barnabas.broker.tool.mirror.MigrationFinding;
 import io.barnabas.broker.tool.mirror.MigrationRisk;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit.LateRange;
@@ -109,6 +110,8 @@ public final class FetchLateCommand {
                 findings.addAll(limits.obstacles(nowMs, nowMs + FETCH_MS));
             }
         }
+        findings.addAll(
+                new PermissionCheck(migration).beforeLateFetch(plan.topics().names()));
         findings.addAll(new LateCommits(migration).unmendable(plan.topics().topics()));
         return findings;
     }

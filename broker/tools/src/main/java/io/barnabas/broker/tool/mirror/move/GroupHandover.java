@@ -163,9 +163,14 @@ final class GroupHandover {
                 .filter(group -> !keptGroups.contains(group))
                 .map(group -> MigrationFinding.obstacle(offsets.describeProgress(group)
                         + " If that was a trial, delete the group here with \"barnabas group delete\", or production would"
-                        + " skip records. If its application has moved here already, add --keep-offsets " + group
+                        + " skip records. If its application has moved here already, add --keep-offsets "
+                        + forShell(group)
                         + "."))
                 .toList();
+    }
+
+    private static String forShell(String name) {
+        return name.matches("[\\w.-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
     }
 
     private static Stream<String> ahead(GroupOffsetsSnapshot offsets) {

@@ -34,7 +34,7 @@ final class SourceWriteLimits {
     private long newestMs = -1;
     private long largestBytes;
     private long withoutKey;
-    /** Of the partitions that lack a replica. */
+    /** Of the partitions that may have too few. */
     private long smallestIsr = Long.MAX_VALUE;
 
     SourceWriteLimits(DescribeConfigsResult ofSource) {
@@ -54,9 +54,10 @@ final class SourceWriteLimits {
         return mostBatchBytes;
     }
 
-    /** Takes a partition that gets records. Kafka asks for no more replicas than a partition has. */
-    void add(MetadataResponsePartition partition) {
-        if (partition.isrNodes().size() < partition.replicaNodes().size()) {
+    /** Takes a partition that gets records. Before 3.7, Kafka may ask for more replicas than a partition has. */
+    void add(MetadataResponsePartition partition, boolean allReplicasSuffice) {
+        if (!allReplicasSuffice
+                || partition.isrNodes().size() < partition.replicaNodes().size()) {
             smallestIsr = Math.min(smallestIsr, partition.isrNodes().size());
         }
     }

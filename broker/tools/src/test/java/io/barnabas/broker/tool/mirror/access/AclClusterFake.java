@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import io.barnabas.broker.client.HurriedClock;
 import io.barnabas.broker.client.InMemoryChannel;
 import io.barnabas.broker.client.access.AclWords;
+import io.barnabas.broker.format.Release;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.check.NoOutput;
 import io.barnabas.protocol.ErrorCode;
@@ -21,6 +22,7 @@ import io.barnabas.protocol.acl.AclPermission;
 import io.barnabas.protocol.message.AlterMirrorRequest;
 import io.barnabas.protocol.message.AlterMirrorResponse;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ApiVersionsResponse;
 import io.barnabas.protocol.message.CreateAclsRequest;
 import io.barnabas.protocol.message.CreateAclsResponse;
 import io.barnabas.protocol.message.DeleteAclsRequest;
@@ -79,6 +81,11 @@ final class AclClusterFake implements InMemoryChannel {
                 new DescribeAclsResponse()
                         .errorCode(ofListing.code())
                         .resources(acls.stream().map(AclClusterFake::listed).toList());
+            case API_VERSIONS ->
+                new ApiVersionsResponse()
+                        .finalizedFeatures(List.of(new ApiVersionsResponse.FinalizedFeatureKey()
+                                .name("metadata.version")
+                                .maxVersionLevel((short) Release.latest().level())));
             case CREATE_ACLS -> create((CreateAclsRequest) request);
             case DELETE_ACLS -> delete((DeleteAclsRequest) request);
             case DESCRIBE_CONFIGS ->

@@ -42,9 +42,11 @@ class SourceWriteLimitsTest {
                 .append(NOW_MS + 60_000, null, new byte[5_000])
                 .build();
         new RecordBatch().wrap(batch, 0).records().forEach(record -> limits.add(record, Compression.GZIP));
-        limits.add(new MetadataResponse.MetadataResponsePartition()
-                .replicaNodes(List.of(1, 2, 3))
-                .isrNodes(List.of(1)));
+        limits.add(
+                new MetadataResponse.MetadataResponsePartition()
+                        .replicaNodes(List.of(1, 2, 3))
+                        .isrNodes(List.of(1)),
+                true);
 
         assertEquals(
                 keys,
