@@ -63,7 +63,7 @@ public final class VerifyCommand {
                 others.add(CopyDifference.at(
                         late.place(),
                         late.from(),
-                        "The topic has moved there, but the source goes on to " + late.to() + "."));
+                        "The topic moved at that offset, but the source goes on to " + late.to() + "."));
             }
         }
         missing.forEach(name -> others.add(

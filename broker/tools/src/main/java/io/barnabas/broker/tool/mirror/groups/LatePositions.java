@@ -78,7 +78,9 @@ record LatePositions(
         var missing = missing();
         var place = missing.isEmpty() ? there.firstKey() : missing.firstKey();
         return finding(
-                MigrationRisk.LATE_COMMITS, place, "Stop its consumers, and run \"barnabas mirror fetch-late\".");
+                MigrationRisk.LATE_COMMITS,
+                place,
+                "Stop its consumers, and run \"barnabas mirror fetch-late\" before you start them here.");
     }
 
     /** What no fetch can mend. It stays the same finding until the group commits at the source again. */
