@@ -110,9 +110,9 @@ public final class ConfigAdmin {
     }
 
     /** What each of the brokers that answer says about itself. The caller checks the error of each. */
-    public SortedMap<Integer, DescribeConfigsResult> ofBrokers(Collection<Integer> ids) {
+    public SortedMap<Integer, DescribeConfigsResult> ofBrokers(Collection<Integer> ids, String... keys) {
         Map<Integer, DescribeConfigsResponse> responses =
-                client.askEach(ids, id -> describeRequest(Type.BROKER, List.of(Integer.toString(id))));
+                client.askEach(ids, id -> describeRequest(Type.BROKER, List.of(Integer.toString(id)), keys));
         SortedMap<Integer, DescribeConfigsResult> results = new TreeMap<>();
         responses.forEach((id, response) -> response.results().forEach(result -> results.put(id, result)));
         return results;

@@ -82,7 +82,9 @@ public record AuthorizerSettings(
 
     private static List<Map<String, Optional<String>>> configs(Client cluster) {
         List<Map<String, Optional<String>>> brokers = new ArrayList<>();
-        var results = cluster.configs().ofBrokers(cluster.brokerIds()).values();
+        var results = cluster.configs()
+                .ofBrokers(cluster.brokerIds(), "authorizer.class.name", ALLOW_EVERYONE, "super.users")
+                .values();
         if (results.isEmpty() && !cluster.cluster().answersEverywhere()) {
             throw new ApiException(ErrorCode.NETWORK_EXCEPTION, "No broker tells the settings of its authorizer.");
         }

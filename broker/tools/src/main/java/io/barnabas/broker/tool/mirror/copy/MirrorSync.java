@@ -29,6 +29,7 @@ public final class MirrorSync {
 
     private final MirrorClusters migration;
     private final ScramPasswordFile passwords;
+    private boolean copiesGroups = true;
 
     public MirrorSync(MirrorClusters migration) {
         this(migration, ScramPasswordFile.NONE);
@@ -37,6 +38,12 @@ public final class MirrorSync {
     public MirrorSync(MirrorClusters migration, ScramPasswordFile passwords) {
         this.migration = migration;
         this.passwords = passwords;
+    }
+
+    /** For the pause of a cut-over, which hands the groups over itself. Returns this object. */
+    public MirrorSync withoutGroups() {
+        copiesGroups = false;
+        return this;
     }
 
     /**
@@ -97,6 +104,9 @@ public final class MirrorSync {
         var copies = intactCopies(before, choice, originals, report);
         step("New partitions", report, () -> addPartitions(copies, originals, report));
         step("Configs", report, () -> new ConfigSync(migration, report).run(copies, settings.topicDefaults()));
+        if (!copiesGroups) {
+            return report;
+        }
         step("Group offsets", report, () -> {
             var state = report.hasChanged() ? awaitBrokers(migration) : migration.state();
             new OffsetSync(migration, report, state.turn()).run(copying(state, choice::matches));

@@ -171,7 +171,7 @@ public final class BackCommand {
             throw CutOverPhrases.refusal("Interrupted.");
         }
         var committing = GroupPositions.at(migration.target(), names);
-        before.forEach(committing::remove);
+        committing.entrySet().removeAll(before.entrySet());
         if (!committing.isEmpty()) {
             throw StepRepeater.notYet("Groups still commit here: " + CutOverPhrases.some(committing.keySet()) + ".");
         }

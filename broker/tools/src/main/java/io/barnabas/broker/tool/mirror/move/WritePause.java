@@ -36,6 +36,9 @@ final class WritePause {
     private final CutOverVerification proof;
     private final SourceActivity activity;
     private final GroupHandover groups;
+    /** How long the groups will take. Their handover begins so much before the quiet time ends. */
+    private long handoverMs;
+
     private Quiet quiet;
     private List<String> warnings = List.of();
 
@@ -81,7 +84,9 @@ final class WritePause {
 
     /** A step before the applications stop, which leaves less to do for their groups. */
     void prepare() {
+        long beganMs = migration.clock().nowMs();
         groups.renew(look.get().names());
+        handoverMs = migration.clock().nowMs() - beganMs;
     }
 
     /** A step for {@link StepRepeater}. It returns when all topics have moved. */
@@ -91,12 +96,16 @@ final class WritePause {
             return;
         }
         requireQuiet(topics, quiet == null);
+        var stop = options.stop();
+        long endMs = Math.max(quiet.sinceMs + stop.quietMs(), stop.outwaitsGaps() ? activity.overdueMs() : 0);
         if (!quiet.isSynced) {
-            CopyConditions.requireComplete(new MirrorSync(migration).all(options.topics()));
+            watchUntil(endMs - handoverMs - StopSignal.SETTLING_MS, topics.names());
+            CopyConditions.requireComplete(
+                    new MirrorSync(migration).withoutGroups().all(options.topics()));
             requireAccepted(new PermissionCheck(migration).beforeCutOver(topics.names()));
             quiet.isSynced = true;
         }
-        awaitQuietTime(topics.names());
+        watchUntil(endMs - handoverMs, topics.names());
         if (quiet.turn != topics.state().turn()) {
             quiet.turn = new AlterMirrorCalls(migration).nextTurn();
         }
@@ -104,6 +113,13 @@ final class WritePause {
         requireAccepted(new MigrationAudit(migration, ready.state(), options.topics()).missedRecords());
         prove(ready);
         warnings = groups.require(ready.names(), quiet.turn, quiet.ends);
+        if (endMs - migration.clock().nowMs() > StopSignal.SETTLING_MS) {
+            // The checks above would be too old at the move.
+            handoverMs = 0;
+            quiet.isSynced = false;
+            throw StepRepeater.notYet("The source has not been quiet for long enough.");
+        }
+        watchUntil(endMs, ready.names());
         requireAllCopied();
         var before = quiet;
         requireQuiet(ready, true);
@@ -170,20 +186,20 @@ final class WritePause {
      * Applications often write once more after they were told to stop. The looks in between start the time anew right
      * after that, and not only at its end.
      */
-    private void awaitQuietTime(Set<String> names) {
+    private void watchUntil(long endMs, Set<String> names) {
         var clock = migration.clock();
-        var stop = options.stop();
-        long endMs = Math.max(quiet.sinceMs + stop.quietMs(), stop.outwaitsGaps() ? activity.overdueMs() : 0);
-        do {
+        while (clock.nowMs() < endMs && !clock.isInterrupted()) {
             long leftMs = Math.max(0, endMs - clock.nowMs());
-            migration.output().progress("The source must stay quiet for " + (leftMs + 999) / 1_000 + " s more.");
+            migration
+                    .output()
+                    .progress("The source has been quiet for " + (clock.nowMs() - quiet.sinceMs) / 1_000 + " s.");
             clock.pause(Math.min(leftMs, Math.max(LOOK_MS, (clock.nowMs() - quiet.sinceMs) / LOOKS_PER_WAIT)));
             var change = activity.look(names, false);
             if (change.isPresent()) {
                 quiet = null;
                 throw StepRepeater.notYet(change.get());
             }
-        } while (clock.nowMs() < endMs && !clock.isInterrupted());
+        }
     }
 
     /** A look in our turn, at which the copy is complete. */
