@@ -124,6 +124,8 @@ final class MigratingShareWorker extends MigratingApplication {
                 byte type = records.containsKey(offset) ? outcome : GAP;
                 if (type == ACCEPT) {
                     finished.put(offset, records.get(offset));
+                } else if (type == RELEASE) {
+                    world.promises().released(role, group, records.get(offset));
                 }
                 partition
                         .acknowledgementBatches()

@@ -49,6 +49,13 @@ public final class MigrationPromises {
         late.processed(group, record);
     }
 
+    /** A share worker got a record and gave it back, so the start offset stays before it. */
+    public synchronized void released(ClusterRole cluster, ObservedGroup group, ObservedRecord record) {
+        if (!isLateShare(cluster, group)) {
+            groups.get(group).delivered(cluster, record);
+        }
+    }
+
     /** The cluster has acknowledged that the group is done with a record. */
     public synchronized void committed(ClusterRole cluster, ObservedGroup group, ObservedRecord record) {
         if (!isLateShare(cluster, group)) {
@@ -78,6 +85,9 @@ public final class MigrationPromises {
         var answer = shell.apply(line);
         synchronized (this) {
             accepted.ran(line, answer);
+            if (line.contains("fetch-late")) {
+                groups.values().forEach(ProcessedRecords::fetchedLate);
+            }
             late.ran(line, answer);
             if (answer.code() == 0) {
                 requireExcused(toReport.stream());

@@ -22,6 +22,7 @@ final class ProcessedRecords {
     /** What was committed at each move of the group. */
     private final List<Set<ObservedRecord>> moves = new ArrayList<>();
 
+    private boolean hasWorkedAside;
     private ClusterRole cluster = ClusterRole.SOURCE;
 
     private record RepeatedDelivery(
@@ -40,11 +41,15 @@ final class ProcessedRecords {
     }
 
     void processed(ClusterRole at, ObservedRecord record) {
+        delivered(at, record);
+        processed.add(record);
+    }
+
+    void delivered(ClusterRole at, ObservedRecord record) {
         if (at != cluster) {
             cluster = at;
             moves.add(Set.copyOf(committed.keySet()));
         }
-        processed.add(record);
         var movesBefore = committed.remove(record);
         if (movesBefore != null) {
             repeats.add(new RepeatedDelivery(record, at, List.copyOf(moves.subList(movesBefore, moves.size()))));
@@ -54,6 +59,14 @@ final class ProcessedRecords {
     /** Counts against a skip, but not as a repeat. */
     void processedAside(ObservedRecord record) {
         processed.add(record);
+        hasWorkedAside = true;
+    }
+
+    /** A start offset that is fetched late moves the group once more. */
+    void fetchedLate() {
+        if (hasWorkedAside) {
+            moves.add(Set.copyOf(committed.keySet()));
+        }
     }
 
     void reopen(ObservedRecord record) {
