@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 import io.barnabas.broker.config.DescribedConfig.Synonym;
 
@@ -21,6 +22,11 @@ public final class ConfigDescription {
 
     /** This node's broker configs: every key that is not internal, and every other key that is set. */
     public List<DescribedConfig> broker() {
+        return broker(name -> true);
+    }
+
+    /** Some of these. Each one costs a search through all layers. */
+    public List<DescribedConfig> broker(Predicate<String> wanted) {
         var layers = config.layers();
         var names = new TreeSet<>(layers.all().keySet());
         for (var definition : ConfigTable.BROKER.all()) {
@@ -28,7 +34,10 @@ public final class ConfigDescription {
                 names.add(definition.name());
             }
         }
-        return names.stream().map(name -> brokerEntry(name, true)).toList();
+        return names.stream()
+                .filter(wanted)
+                .map(name -> brokerEntry(name, true))
+                .toList();
     }
 
     /** The dynamic defaults of all brokers; only keys that are set. */

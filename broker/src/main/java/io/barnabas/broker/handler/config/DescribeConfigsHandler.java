@@ -64,7 +64,7 @@ final class DescribeConfigsHandler extends AbstractHandler<DescribeConfigsReques
         // If a request names a resource many times, the resource is described only once, and each entry gets the same
         // result.
         var described = new HashMap<DescribeConfigsResource, DescribeConfigsResult>();
-        var current = new Current(cluster.image(), config, request.includeSynonyms());
+        var current = new Current(cluster.image(), config, request);
         for (var resource : request.resources()) {
             var type = ResourceType.of(resource.resourceType());
             var access = ConfigAccess.check(context, AclOperation.DESCRIBE_CONFIGS, type, resource.resourceName());
@@ -90,15 +90,17 @@ final class DescribeConfigsHandler extends AbstractHandler<DescribeConfigsReques
         private final MetadataImage image;
         private final ConfigDescription description;
         private final boolean withSynonyms;
+        private final boolean isShared;
         private final Map<String, List<DescribeConfigsResourceResult>> byResource = new HashMap<>();
         private final Map<DescribeConfigsResourceResult, DescribeConfigsResourceResult> distinct = new HashMap<>();
         /** The response has at least this size. */
         private long bytes;
 
-        Current(MetadataImage image, NodeConfig config, boolean withSynonyms) {
+        Current(MetadataImage image, NodeConfig config, DescribeConfigsRequest request) {
             this.image = image;
             this.description = new ConfigDescription(config.at(image));
-            this.withSynonyms = withSynonyms;
+            this.withSynonyms = request.includeSynonyms();
+            this.isShared = request.resources().size() > 1;
         }
 
         /** Topics, groups and subscriptions without configs of their own are all alike. */
@@ -162,8 +164,12 @@ final class DescribeConfigsHandler extends AbstractHandler<DescribeConfigsReques
                             "Unexpected broker id, expected " + cluster.brokerId() + " or empty string, but received "
                                     + name);
                 }
-                // The id may be written in many ways, such as 01.
-                return current.of(type, Integer.toString(cluster.brokerId()), description::broker);
+                // The id may be written in many ways, such as 01. Several resources share the list, so they need all
+                // keys.
+                return current.of(
+                        type,
+                        Integer.toString(cluster.brokerId()),
+                        () -> description.broker(key -> current.isShared || isWanted(resource, key)));
             }
             case BROKER_LOGGER -> {
                 if (name.isEmpty()) {

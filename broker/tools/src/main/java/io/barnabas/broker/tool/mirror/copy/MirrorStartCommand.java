@@ -29,7 +29,7 @@ import io.barnabas.protocol.mirror.SourceVersions;
 
 /** {@code barnabas mirror start}: begins a mirror, continues a start that was cut short, or changes the settings. */
 public final class MirrorStartCommand {
-    private static final String CLIENT_FILE = "mirror.source.config";
+    static final String CLIENT_FILE = "mirror.source.config";
 
     private final MirrorClusters migration;
     private final SyncReport report = new SyncReport();

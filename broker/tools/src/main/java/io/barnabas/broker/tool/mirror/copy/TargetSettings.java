@@ -25,13 +25,23 @@ final class TargetSettings {
     /** Without the right to read the settings, nothing is known about them. */
     TargetSettings(Client target) {
         registered = target.cluster().registered().brokers().size();
-        for (var result : target.configs().ofBrokers(target.brokerIds()).values()) {
+        for (var result : target.configs().ofBrokers(target.brokerIds(), keys()).values()) {
             if (result.errorCode() == ErrorCode.NONE.code()) {
                 Map<String, DescribeConfigsResourceResult> byName = new HashMap<>();
                 result.configs().forEach(config -> byName.put(config.name(), config));
                 brokers.add(byName);
             }
         }
+    }
+
+    private static String[] keys() {
+        return Stream.concat(
+                        Stream.of(
+                                "default.replication.factor",
+                                "auto.create.topics.enable",
+                                MirrorStartCommand.CLIENT_FILE),
+                        ConfigTable.TOPIC.names().stream().flatMap(key -> ConfigSynonyms.ofTopic(key).stream()))
+                .toArray(String[]::new);
     }
 
     /** Also those that are down at the moment: they still get replicas. */
