@@ -33,7 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** {@code mirror back} to an Apache Kafka. {@link KilledMoveIT} kills it. */
 @Tag("long")
 class BackIT extends Fenceable {
-    private static final String BACK = "mirror back --yes --topics ";
+    private static final String BACK = "mirror back --quiet-time 1 --yes --topics ";
     private static final String PLAN = "mirror back --topics ";
     /** For tests that change ACLs only at the source. */
     private static final String OTHER_ACLS = " --accept lost-permissions --accept gained-permissions";

@@ -166,7 +166,7 @@ class KilledMoveIT extends Fenceable {
                 "back-" + withNewRecords,
                 used,
                 KilledMoveIT::back,
-                "mirror back --yes --topics ",
+                "mirror back --quiet-time 1 --yes --topics ",
                 Fenceable::assertAtSource);
         assertHas(changes, "CLOSE", "DeleteAclsRequest");
         assertEquals(withNewRecords, changes.containsAll(List.of("ProduceRequest", "OffsetCommitRequest")));

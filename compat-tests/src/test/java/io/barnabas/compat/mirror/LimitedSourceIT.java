@@ -82,7 +82,7 @@ class LimitedSourceIT {
     }
 
     private void failToGoBack(Receipts receipts) throws Exception {
-        var failed = clusters.run("mirror back --yes");
+        var failed = clusters.run("mirror back --quiet-time 1 --yes");
         assertTrue(failed.status() == 1 && failed.err().contains("can go on here"), failed::toString);
         for (var line : List.of("status", "verify --full", "fetch-late --yes", "finish")) {
             clusters.succeed("mirror " + line);
@@ -103,7 +103,7 @@ class LimitedSourceIT {
 
         proxy.failsCommits = false;
         receipts.writeAndCommit(target);
-        clusters.succeed("mirror back --yes");
+        clusters.succeed("mirror back --quiet-time 1 --yes");
         receipts.assertServedBy(source);
         clusters.succeed("topic delete .* --yes");
         clusters.succeed("mirror finish --yes");

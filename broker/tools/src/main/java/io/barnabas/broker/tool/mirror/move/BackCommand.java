@@ -120,7 +120,7 @@ public final class BackCommand {
             findings.addAll(new LateCommits(migration).repeats(inUse.topics()));
             findings.addAll(choice.unmatched(MirrorSync.namesHere(migration)));
             findings.addAll(new PermissionCheck(migration).beforeBack(topics.names()));
-            findings.addAll(TopicsLeftBehind.find(migration, topics.state(), choice));
+            findings.addAll(TopicsLeftBehind.find(migration, topics.state(), choice, this::warnOnce));
         }
         var verdict = new FindingsVerdict(migration, findings);
         verdict.requireClear();

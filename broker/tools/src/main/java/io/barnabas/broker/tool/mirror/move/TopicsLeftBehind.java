@@ -2,6 +2,7 @@ package io.barnabas.broker.tool.mirror.move;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.LogBound;
@@ -33,8 +34,9 @@ final class TopicsLeftBehind {
         }
     }
 
-    /** Those with records. While other moved topics stay, so do applications, and only the chosen names count. */
-    static List<MigrationFinding> find(MirrorClusters migration, MirrorState withNotes, TopicChoice choice) {
+    /** Those with records. One that --topics leaves out gets a warning, and only if no moved topic stays. */
+    static List<MigrationFinding> find(
+            MirrorClusters migration, MirrorState withNotes, TopicChoice choice, Consumer<String> warnings) {
         boolean allLeave = new ChosenTopics(withNotes, withNotes.topics())
                 .in(MirrorTopicState.MOVED).names().stream().allMatch(choice::matches);
         var older = new ImportedEntries(OLDER_TOPICS, withNotes.notes());
@@ -50,8 +52,14 @@ final class TopicsLeftBehind {
                 .partitions()
                 .bounds(names, LogBound.HIGH_WATERMARK)
                 .forEach((place, end) -> records.merge(place.topic(), end - starts.getOrDefault(place, 0L), Long::sum));
+        records.values().removeIf(count -> count <= 0);
+        var unchosen =
+                records.keySet().stream().filter(name -> !choice.matches(name)).toList();
+        if (!unchosen.isEmpty()) {
+            warnings.accept("Created here, and left behind by --topics: " + CutOverPhrases.topics(unchosen) + ".");
+        }
         return records.entrySet().stream()
-                .filter(topic -> topic.getValue() > 0)
+                .filter(topic -> choice.matches(topic.getKey()))
                 .map(topic -> MigrationFinding.of(
                         MigrationRisk.UNCOPIED_TOPICS,
                         "here " + topic.getKey(),
