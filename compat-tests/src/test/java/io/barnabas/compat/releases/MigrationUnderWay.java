@@ -43,7 +43,11 @@ final class MigrationUnderWay implements ReleasedState {
     private static final String GROUP = "of-the-source";
     private static final TopicPartition READ = new TopicPartition(COPYING, 0);
     private static final AclBinding COPIED_ACL = reads("User:of-the-source");
-    private static final AclBinding OWN_ACL = reads("User:of-the-target");
+
+    /** It changes no permission, so the command lines of the release must pass without --accept. */
+    private static final AclBinding OWN_ACL = new AclBinding(
+            COPIED_ACL.pattern(),
+            new AccessControlEntry("User:of-the-target", "*", AclOperation.READ, AclPermissionType.DENY));
 
     private final Side target;
     private final Side source;
@@ -130,8 +134,7 @@ final class MigrationUnderWay implements ReleasedState {
         assertEquals(Map.of(0, 15L), source.ends(MOVED));
 
         today.succeed("mirror recopy " + MOVED + " " + DETACHED + " --yes");
-        // OWN_ACL lets a user read a copy whose original it may not read.
-        today.succeed("mirror cut-over --fence acl --yes --accept gained-permissions");
+        today.succeed("mirror cut-over --fence acl --yes");
         assertTrue(today.succeed("mirror verify --full").path("equal").asBoolean());
         assertTrue(today.succeed("mirror finish --yes").path("finished").asBoolean());
         for (var topic : List.of(COPYING, MOVED, DETACHED, FENCED, CANCELLED, LATER)) {

@@ -117,7 +117,14 @@ public final class VerifyCommand {
         json.put("uncopiedOffsets", tally.uncopied());
         json.put("groupsBehind", following);
         json.put("refusedGroups", groups.refused());
-        json.put("difference", differences.isEmpty() ? null : json(differences.get(0)));
+        // Programs read this field whenever the copy is not equal.
+        json.put(
+                "difference",
+                Stream.concat(
+                                differences.stream().map(VerifyCommand::json),
+                                verdict.open().stream().map(text -> json(null, -1, -1, text)))
+                        .findFirst()
+                        .orElse(null));
         json.put("differences", differences.stream().map(VerifyCommand::json).toList());
         json.put("problems", verdict.open());
 
@@ -149,11 +156,15 @@ public final class VerifyCommand {
     }
 
     private static Map<String, Object> json(CopyDifference difference) {
+        return json(difference.topic(), difference.partition(), difference.offset(), difference.sentence());
+    }
+
+    private static Map<String, Object> json(String topic, int partition, long offset, String text) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("topic", difference.topic());
-        json.put("partition", difference.partition() < 0 ? null : difference.partition());
-        json.put("offset", difference.offset() < 0 ? null : difference.offset());
-        json.put("text", difference.sentence());
+        json.put("topic", topic);
+        json.put("partition", partition < 0 ? null : partition);
+        json.put("offset", offset < 0 ? null : offset);
+        json.put("text", text);
         return json;
     }
 
