@@ -54,7 +54,7 @@ class FenceIT extends Fenceable {
 
         Side.await(
                 "the status is bad",
-                () -> clusters.run("mirror status --topics late").out().contains("late has got 2 records"));
+                () -> clusters.run("mirror status --topics late").out().contains("late-1 has got 2 records"));
         assertEquals(2, clusters.run("mirror status --topics late").status());
         assertMoved(receipts);
     }

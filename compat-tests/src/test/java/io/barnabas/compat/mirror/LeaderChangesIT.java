@@ -185,6 +185,6 @@ class LeaderChangesIT extends OnTwoClusters {
         leaders.elect(deposed);
         records.write(target, 0, 10);
         records.assertHeldBy(target);
-        topic.awaitStatus("deposed has got 30 records at the source after it moved");
+        topic.awaitStatus("deposed-0 has got 30 records at the source after it moved");
     }
 }

@@ -111,8 +111,14 @@ class SourceLogsIT extends OnTwoClusters {
         clusters.awaitCopy("overtaken");
 
         awaitStart(records, "overtaken", 150);
-        topic.awaitStatus("overtaken lacks 50 records that the source deleted before they were copied.");
-        assertSays(moveAndWrite(topic, records), "The source deleted 50 records of overtaken-0");
+        var missed = "The source deleted 50 records of overtaken-0";
+        topic.awaitStatus(missed);
+        var cutOver = "mirror cut-over --quiet-time 2 --yes --writers-stopped --topics overtaken";
+        topic.assertRefuses(cutOver, missed);
+        assertSays(clusters.succeed(cutOver + " --accept missed-records").err(), missed);
+        topic.verify();
+        records.write(target, 0, 1);
+        records.assertHeldBy(target);
     }
 
     private void setRetention(String topic, long ms) throws Exception {
@@ -229,6 +235,8 @@ class SourceLogsIT extends OnTwoClusters {
 
         records.write(source, 0, 10);
         clusters.awaitCopy("namesake");
+        topic.awaitStatus("The last sync has failed");
+        clusters.succeed("mirror sync");
         moveAndWrite(topic, records);
     }
 
@@ -309,13 +317,11 @@ class SourceLogsIT extends OnTwoClusters {
         return records;
     }
 
-    /** Returns what the cut-over has printed. */
-    private String moveAndWrite(CopiedTopic topic, Acknowledged records) throws Exception {
+    private void moveAndWrite(CopiedTopic topic, Acknowledged records) throws Exception {
         topic.verify();
-        var printed = topic.cutOver();
+        topic.cutOver();
         records.write(target, 0, 1);
         records.assertHeldBy(target);
-        return printed;
     }
 
     private void deleteBefore(String topic, long offset) throws Exception {

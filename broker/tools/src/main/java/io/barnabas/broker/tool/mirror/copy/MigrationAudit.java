@@ -19,6 +19,7 @@ import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.groups.ForgottenConsumers;
 import io.barnabas.broker.tool.mirror.groups.LateCommits;
 import io.barnabas.protocol.ApiException;
+import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
@@ -117,6 +118,10 @@ public final class MigrationAudit {
             }
             return findings;
         } catch (ApiException e) {
+            if (e.error() == ErrorCode.INVALID_REQUEST && !migration.state().exists()) {
+                // The request of a killed finish, which had passed this audit, has arrived meanwhile.
+                return List.of();
+            }
             var findings = new ArrayList<>(lateRecordsLastSeen());
             // A forced cut-over has given the source up. Before a cut-over, the sync and the brokers report on it.
             if (moved().stream().allMatch(MirrorTopic::forced)) {
