@@ -47,7 +47,7 @@ export function topicList() {
     everyMs: 5_000,
     async refresh() {
       const {topics} = await ask('topics');
-      const readOnly = await readOnlyTopics();
+      const readOnly = await readOnlyTopics().catch(() => new Map());
       all = topics.map(topic => ({...topic, readOnly: readOnly.get(topic.name)}));
       show();
     },
