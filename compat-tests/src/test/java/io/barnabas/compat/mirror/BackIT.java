@@ -107,6 +107,8 @@ class BackIT extends Fenceable {
     @ValueSource(strings = {"writers-stopped", "force"})
     void aTopicThatMovedWithoutAFenceReturns(String how) throws Exception {
         var receipts = copied(how);
+        // A forced cut-over takes the offsets of the last sync, and the group must repeat nothing.
+        clusters.succeed("mirror sync --topics " + receipts.topic());
         clusters.succeed("mirror cut-over --yes --" + how + " --topics " + how);
         receipts.writeAndCommit(target);
 

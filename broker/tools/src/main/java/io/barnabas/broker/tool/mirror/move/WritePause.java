@@ -158,7 +158,7 @@ final class WritePause {
             fence.requireSet(topics, options.allowsEveryone());
         }
         var source = migration.source();
-        var names = topics.names();
+        Set<String> names = topics.names();
         var hindrances = new ArrayList<String>();
         var members = SourceGroups.members(source, names::contains).keySet();
         if (!members.isEmpty()) {
