@@ -76,7 +76,7 @@ class KilledMoveIT extends Fenceable {
     }
 
     private static Consumer<MirrorClusters> back(String topic) {
-        return migration -> new BackCommand(migration).run(TopicChoice.of(topic), true);
+        return migration -> new BackCommand(migration, 0).run(TopicChoice.of(topic), true);
     }
 
     @Test
@@ -143,7 +143,9 @@ class KilledMoveIT extends Fenceable {
                 topic -> SteppedCommand.cutOver(topic, WriterExclusion.LOST),
                 "mirror cut-over --yes --force --topics ",
                 receipts -> receipts.assertServedBy(target));
-        assertEquals(List.of("STOP", "MOVE"), changes);
+        assertEquals(
+                List.of("STOP", "MOVE"),
+                changes.stream().filter(change -> !change.equals("NOTE")).toList());
     }
 
     private static Receipts synced(String topic) throws Exception {
