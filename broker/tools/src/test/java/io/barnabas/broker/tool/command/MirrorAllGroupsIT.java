@@ -321,7 +321,7 @@ class MirrorAllGroupsIT extends OnMirrorPair {
         set(there, 5, "busy");
         var moved = target.join("busy", "classic", topic);
         try (moved) {
-            assertEquals(List.of("busy obstacle"), brief(new LateCommits(migration).fetch(moved(), true)));
+            assertEquals(List.of("busy late-commits"), brief(new LateCommits(migration).fetch(moved(), true)));
         }
         assertEquals(List.of("busy late-commits"), brief(new LateCommits(migration).find(moved())));
         set(here, 9, "busy");
