@@ -51,7 +51,7 @@ final class AclSideEffects {
 
     /**
      * The source's DENYs on topics that no longer follow it, as far as they belong to an ALLOW that is about to come.
-     * One that takes something away stays behind: it may be the operator's own write block.
+     * A DENY that would revoke a permission on a moved topic is not copied: it may be the operator's own write block.
      */
     List<AclBinding> denialsFor(Set<AclBinding> acls) {
         var excess = new ExcessPermissions(any -> true, both.here(acls), now, both.atSource(false));

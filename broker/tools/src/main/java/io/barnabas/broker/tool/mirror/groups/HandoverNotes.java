@@ -127,7 +127,7 @@ public final class HandoverNotes {
         return diverged.contains(List.of(state.topic(topic).topicId()));
     }
 
-    /** The topics for which there was no room, or whose scope has lost a topic. */
+    /** The topics whose offsets at the cut-over are unknown: the notes were full, or a topic that moved along is gone. */
     SortedSet<String> unknown() {
         return unknown;
     }

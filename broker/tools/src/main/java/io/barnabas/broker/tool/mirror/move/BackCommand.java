@@ -108,7 +108,7 @@ public final class BackCommand {
         migration.output().result(json, lines);
     }
 
-    /** A step that only reads. */
+    /** Throws with all obstacles that the operator has not accepted. It changes nothing. */
     private FindingsVerdict requireNoObstacles(ChosenTopics topics, BackRules rules, TopicChoice choice) {
         var findings = new ArrayList<>(rules.obstacles());
         if (!topics.isEmpty()) {

@@ -82,7 +82,7 @@ final class WritePause {
         return warnings;
     }
 
-    /** A step before the applications stop, which leaves less to do for their groups. */
+    /** Copies all group offsets while the applications still run, so that the pause copies only changes. */
     void prepare() {
         long beganMs = migration.clock().nowMs();
         groups.renew(look.get().names());
