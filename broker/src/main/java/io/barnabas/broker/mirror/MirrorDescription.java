@@ -67,16 +67,24 @@ final class MirrorDescription {
         if (withNotes) {
             image.mirror().notes().forEach((key, value) -> response.notes()
                     .add(new MirrorNote().key(key).value(value)));
-            image.mirror().deletedTopics().forEach(topic -> response.notes()
-                    .add(new MirrorNote()
-                            .key(DeletedTopicNotes.key(topic.name()))
-                            .value(topic.topicId().toString())));
-            image.mirror().deletedTopics().stream()
-                    .filter(topic -> topic.state() != MirrorTopicState.MOVED)
-                    .forEach(topic -> response.notes()
-                            .add(new MirrorNote()
-                                    .key(DeletedTopicNotes.unmovedKey(topic.name()))
-                                    .value(topic.topicId().toString())));
+            image.mirror().deletedTopics().forEach(topic -> addNotesOfDeleted(topic, response.notes()));
+        }
+    }
+
+    private static void addNotesOfDeleted(MirroredTopic topic, List<MirrorNote> notes) {
+        var id = topic.topicId().toString();
+        notes.add(new MirrorNote().key(DeletedTopicNotes.key(topic.name())).value(id));
+        if (topic.state() != MirrorTopicState.MOVED) {
+            notes.add(new MirrorNote()
+                    .key(DeletedTopicNotes.unmovedKey(topic.name()))
+                    .value(id));
+        } else if (!topic.forced()) {
+            long sum = topic.movedAtOffsets().stream()
+                    .mapToLong(offset -> Math.max(0, offset))
+                    .sum();
+            notes.add(new MirrorNote()
+                    .key(DeletedTopicNotes.movedKey(topic.name()))
+                    .value(Long.toString(sum)));
         }
     }
 

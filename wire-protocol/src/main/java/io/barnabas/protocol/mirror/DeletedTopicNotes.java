@@ -20,6 +20,11 @@ public final class DeletedTopicNotes {
         return "unmoved.topic." + topic;
     }
 
+    /** Of a second note, for a topic that had moved, and not by force. Its value is the sum of the offsets of the move. */
+    public static String movedKey(String topic) {
+        return "moved.topic." + topic;
+    }
+
     /** Empty for all other notes. */
     public static Optional<String> topicOf(String key) {
         return key.startsWith(PREFIX) ? Optional.of(key.substring(PREFIX.length())) : Optional.empty();

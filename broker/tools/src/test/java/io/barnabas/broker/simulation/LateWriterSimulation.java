@@ -5,12 +5,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
+import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
+import io.barnabas.broker.tool.mirror.copy.MirrorFinishCommand;
+import io.barnabas.broker.tool.mirror.copy.ScramPasswordFile;
+import io.barnabas.broker.tool.mirror.copy.SyncRuns;
+import io.barnabas.broker.tool.mirror.move.CancelCommand;
 import io.barnabas.broker.tool.mirror.move.CutOver;
 import io.barnabas.broker.tool.mirror.move.CutOverOptions;
+import io.barnabas.broker.tool.mirror.move.DetachCommand;
 import io.barnabas.broker.tool.mirror.move.FetchLateCommand;
 import io.barnabas.broker.tool.mirror.move.StopSignal;
 import io.barnabas.broker.tool.mirror.move.WriterExclusion;
@@ -123,7 +132,7 @@ class LateWriterSimulation {
     }
 
     @Test
-    void anEmptyCopyCountsWhatItMissesAcrossARestart() {
+    void anEmptyCopyCountsWhatItMissesAcrossARestartAndWithoutALeader() {
         run(1, run -> {
             var place = run.createSpecial(Map.of());
             run.operator.start();
@@ -134,6 +143,56 @@ class LateWriterSimulation {
             run.awaitCopy(place);
             run.target.awaitRest();
             run.requireRefusal("deleted 2 records");
+
+            run.operator.insist("audit", migration -> {
+                var state = migration.stateWithNotes();
+                state.brokers().values().forEach(broker -> broker.topics()
+                        .forEach(topic -> topic.led().clear()));
+                assertEquals(
+                        1,
+                        new MigrationAudit(migration, new MirrorState(state.brokers(), Set.of()), TopicChoice.ALL)
+                                .missedRecords()
+                                .size());
+            });
+        });
+    }
+
+    @Test
+    void lateWritesToATopicThatWasDeletedHereAreFound() {
+        run(1, run -> {
+            var place = run.createSpecial(Map.of());
+            var forgotten = run.producer(run.source);
+            forgotten.write(place, "in time");
+            run.operator.start();
+            run.cutOver();
+            run.target.deleteTopic(place.topic());
+            run.target.awaitRest();
+            assertTrue(run.operator.findsAllWell());
+
+            forgotten.write(place, "late");
+            assertFalse(run.operator.findsAllWell());
+            var refusal = run.operator.attempt("finish", migration -> new MirrorFinishCommand(migration).run(true));
+            assertTrue(refusal.orElse("").contains("was deleted here"), refusal::toString);
+        });
+    }
+
+    @Test
+    void eachCommandNamesAPartOfTopicsThatMatchesNothing() {
+        run(1, run -> {
+            var topic = run.createSpecial(Map.of()).topic();
+            BiConsumer<String, BiConsumer<MirrorClusters, TopicChoice>> check = (name, command) -> {
+                var choice = TopicChoice.of(topic + ",typo-of-" + name);
+                var refusal = run.operator.attempt(name, migration -> command.accept(migration, choice));
+                assertTrue(
+                        refusal.orElseThrow().contains("typo-of-" + name) || run.operator.hasRead("typo-of-" + name),
+                        name + " ends with " + refusal);
+            };
+            run.operator.start();
+            check.accept("sync", (migration, choice) -> new SyncRuns(migration, ScramPasswordFile.NONE).once(choice));
+            check.accept("detach", (migration, choice) -> new DetachCommand(migration).run(choice, true));
+            check.accept("cancel", (migration, choice) -> new CancelCommand(migration).run(choice, true));
+            run.cutOver();
+            check.accept("fetch", (migration, choice) -> new FetchLateCommand(migration, 20_000).run(choice, true));
         });
     }
 

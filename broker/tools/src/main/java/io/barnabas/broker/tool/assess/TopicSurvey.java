@@ -113,6 +113,8 @@ final class TopicSurvey {
                     choice.isAll()
                             ? "The source has no topics, or this user may describe none."
                             : "No topic that this user may describe matches \"" + choice.text() + "\".");
+        } else {
+            choice.unmatched(named(topic -> true)).forEach(part -> report.add(Section.UNSEEN, part.sentence()));
         }
         report.add(
                 Section.OBSTACLES,

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 import io.barnabas.broker.text.Spelling;
+import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 
 /** The topics that {@code --topics} names: a regular expression for whole names, in which a comma means "or". */
 public final class TopicChoice {
@@ -56,6 +57,11 @@ public final class TopicChoice {
                         "--topics " + part,
                         "The part \"" + part + "\" of --topics matches no topic." + advice(part, names)))
                 .toList();
+    }
+
+    /** The same for the topics of the mirror. */
+    public List<MigrationFinding> unmatched(MirrorState state) {
+        return unmatched(state.topics().stream().map(MirrorTopic::name).toList());
     }
 
     private List<Pattern> parts() {

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.client.LogBound;
@@ -23,6 +25,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.LedPartition;
 import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
+import io.barnabas.protocol.mirror.CopyGapNotes;
 import io.barnabas.protocol.mirror.DeletedTopicNotes;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
 import io.barnabas.protocol.mirror.MirrorTopicState;
@@ -73,26 +76,35 @@ public final class MigrationAudit {
     public List<MigrationFinding> missedRecords() {
         var findings = new ArrayList<MigrationFinding>();
         topics().filter(topic -> MirrorSync.isMirrored(topic) || topic.state() == MirrorTopicState.MOVED.code())
-                .forEach(topic -> TopicProgress.of(state, topic).led().forEach(led -> addGaps(topic, led, findings)));
+                .forEach(topic ->
+                        IntStream.range(0, topic.partitionCount()).forEach(index -> addGaps(topic, index, findings)));
         return findings;
     }
 
-    private static void addGaps(MirrorTopic topic, LedPartition led, List<MigrationFinding> findings) {
-        var place = new TopicPartition(topic.name(), led.index());
-        var subject = topic.topicId() + " " + led.index() + " ";
-        if (led.skippedRecords() > 0) {
+    private void addGaps(MirrorTopic topic, int index, List<MigrationFinding> findings) {
+        var place = new TopicPartition(topic.name(), index);
+        var subject = topic.topicId() + " " + index + " ";
+        var gaps = CopyGapNotes.find(
+                MirrorNoteKind.GAPS.find(state.notes(), CopyGapNotes.subject(topic.name(), index)),
+                topic.topicId(),
+                index);
+        // A leader of release 0.3.0 counts only in its memory.
+        var led = state.led(topic.name(), index);
+        long missed =
+                Math.max(gaps.missed(), led.map(LedPartition::skippedRecords).orElse(0L));
+        if (missed > 0) {
             findings.add(MigrationFinding.of(
                     MigrationRisk.MISSED_RECORDS,
-                    subject + led.skippedRecords(),
-                    "The source deleted " + SyncPhrases.count(led.skippedRecords(), "record") + " of " + place
+                    subject + missed,
+                    "The source deleted " + SyncPhrases.count(missed, "record") + " of " + place
                             + " before we could copy them."));
         }
-        if (led.unsureTransaction() >= 0) {
+        if (gaps.unsureTransaction() >= 0) {
             findings.add(
                     MigrationFinding.of(
                             MigrationRisk.ABORTED_RECORDS,
-                            subject + led.unsureTransaction(),
-                            "The source removed the transaction at offset " + led.unsureTransaction() + " of " + place
+                            subject + gaps.unsureTransaction(),
+                            "The source removed the transaction at offset " + gaps.unsureTransaction() + " of " + place
                                     + " before we could copy its end,"
                                     + " so the copy may show aborted records. \"barnabas mirror recopy\" copies the topic anew."));
         }
@@ -124,7 +136,8 @@ public final class MigrationAudit {
             }
             var findings = new ArrayList<>(lateRecordsLastSeen());
             // A forced cut-over has given the source up. Before a cut-over, the sync and the brokers report on it.
-            if (moved().stream().allMatch(MirrorTopic::forced)) {
+            if (moved().stream().allMatch(MirrorTopic::forced)
+                    && movedAndDeleted().isEmpty()) {
                 migration.output().warn("The source cannot be asked for topics without a copy. " + e.getMessage());
                 return findings;
             }
@@ -164,6 +177,7 @@ public final class MigrationAudit {
                                 + " since it moved, so late writes to it cannot be found."));
             }
         }
+        findings.addAll(lateInDeletedTopics(originals));
         var intact = movedWithOriginal(originals);
         lateRecords(intact).forEach(late -> findings.add(late.finding()));
         if (!intact.isEmpty()) {
@@ -172,6 +186,40 @@ public final class MigrationAudit {
         }
         findings.addAll(new ForgottenConsumers(migration).here(names(in(MirrorTopicState.RETURNED))));
         return findings;
+    }
+
+    private List<MigrationFinding> lateInDeletedTopics(SourceTopicListing originals) {
+        var movedAt = movedAndDeleted();
+        movedAt.keySet().removeIf(name -> originals.get(name) == null);
+        var ends = new TreeMap<String, Long>();
+        if (!movedAt.isEmpty()) {
+            migration
+                    .source()
+                    .partitions()
+                    .bounds(movedAt.keySet(), LogBound.LOG_END)
+                    .forEach((place, end) -> ends.merge(place.topic(), end, Long::sum));
+        }
+        return ends.entrySet().stream()
+                .filter(end -> !end.getValue().equals(movedAt.get(end.getKey())))
+                .map(end -> MigrationFinding.of(
+                        MigrationRisk.LATE_RECORDS,
+                        end.getKey() + " " + end.getValue(),
+                        "The source's topic " + end.getKey()
+                                + " has changed since it moved, and its copy was deleted here."
+                                + " \"barnabas mirror recopy " + end.getKey() + "\" copies it again."))
+                .toList();
+    }
+
+    /** For each topic that was deleted here after its move, the sum of the offsets at which it moved. */
+    private Map<String, Long> movedAndDeleted() {
+        var sums = new TreeMap<String, Long>();
+        for (var name : state.deletedTopics().keySet()) {
+            var sum = state.notes().get(DeletedTopicNotes.movedKey(name));
+            if (sum != null && choice.matches(name)) {
+                sums.put(name, Long.parseLong(sum));
+            }
+        }
+        return sums;
     }
 
     /** Topics that were deleted here after a rehearsal or the way back. No sync copies them again. */
@@ -202,7 +250,7 @@ public final class MigrationAudit {
                                     + " is unfinished, so applications may have used the source. Repeat \"barnabas mirror back\"."));
         }
         // Without a moved topic, the operator gives up, and the applications stay at the source.
-        if (!moved().isEmpty()) {
+        if (!moved().isEmpty() || !movedAndDeleted().isEmpty()) {
             findings.addAll(atSource(this::outdatedRehearsals));
         }
         return findings;

@@ -13,7 +13,6 @@ import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
-import io.barnabas.protocol.message.DescribeMirrorResponse.MirrorTopic;
 import io.barnabas.protocol.mirror.MirrorTopicState;
 
 /** {@code barnabas mirror status}. The progress comes from our brokers, so it also shows when the source is lost. */
@@ -80,8 +79,7 @@ public final class MirrorStatusCommand {
         }
         var findings = new ArrayList<>(atSource);
         findings.addAll(audit.missedRecords());
-        findings.addAll(
-                choice.unmatched(state.topics().stream().map(MirrorTopic::name).toList()));
+        findings.addAll(choice.unmatched(state));
         state.topics().stream()
                 .filter(topic -> choice.matches(topic.name()) && topic.state() == MirrorTopicState.CLOSED.code())
                 .forEach(topic -> findings.add(MigrationFinding.obstacle(

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.tool.mirror.CommandOutput;
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.protocol.ApiException;
@@ -46,6 +47,9 @@ public final class SyncRuns {
             throw e;
         }
         LastSync.recordFailure(migration, report.problems());
+        if (!choice.isAll() && report.problems().isEmpty()) {
+            report.problems().addAll(new FindingsVerdict(migration, choice.unmatched(migration.state())).open());
+        }
     }
 
     /** Goes on until the mirror is finished or the user interrupts. After its first look, it outlasts all errors. */

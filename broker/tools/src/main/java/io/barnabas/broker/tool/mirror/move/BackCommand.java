@@ -16,6 +16,7 @@ import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.broker.tool.mirror.groups.GroupPositions;
 import io.barnabas.broker.tool.mirror.groups.GroupWriteBack;
 import io.barnabas.broker.tool.mirror.groups.LateCommits;
@@ -173,7 +174,7 @@ public final class BackCommand {
         var committing = GroupPositions.at(migration.target(), names);
         committing.entrySet().removeAll(before.entrySet());
         if (!committing.isEmpty()) {
-            throw StepRepeater.notYet("Groups still commit here: " + CutOverPhrases.some(committing.keySet()) + ".");
+            throw StepRepeater.notYet("Groups still commit here: " + SyncPhrases.some(committing.keySet()) + ".");
         }
     }
 

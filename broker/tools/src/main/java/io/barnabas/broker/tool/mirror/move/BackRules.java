@@ -87,7 +87,7 @@ final class BackRules {
         var configs = source.configs().ofTopics(topics.names());
         var reader = new StoredBatchReader(migration.target());
         boolean allReplicasSuffice = source.supports(ApiKey.FETCH, FETCH_OF_KAFKA_3_7);
-        var all = new ArrayList<SourceWriteLimits>();
+        var all = new ArrayList<TopicWriteLimits>();
         for (var theirs : metadata.all()) {
             var topic = topics.state().topic(theirs.name());
             if (theirs.partitions().size() != topic.partitionCount()) {
@@ -95,7 +95,7 @@ final class BackRules {
                         + CutOverPhrases.count(topic.partitionCount(), "partition") + " here and "
                         + theirs.partitions().size() + " at the source. Add the missing ones first."));
             }
-            var limits = new SourceWriteLimits(configs.get(topic.name()));
+            var limits = new TopicWriteLimits(configs.get(topic.name()));
             var written = new HashSet<Integer>();
             for (var place : ChosenTopics.places(topic)) {
                 collect(

@@ -19,7 +19,7 @@ public final class CancelCommand {
 
     public void run(TopicChoice choice, boolean confirmed) {
         var waiting = new StepRepeater(migration, CutOverOptions.DEFAULT_TIMEOUT_MS);
-        var chosen = ChosenTopics.of(migration.state(), choice);
+        var chosen = ChosenTopics.ofEachPart(migration, migration.state(), choice);
         if (confirmed) {
             chosen = waiting.get(() -> {
                 // A killed cut-over may have a request on its way.

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.tool.mirror.FindingsVerdict;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.MirrorState;
 import io.barnabas.broker.tool.mirror.TopicChoice;
@@ -25,6 +26,13 @@ record ChosenTopics(MirrorState state, List<MirrorTopic> topics) {
         if (chosen.isEmpty()) {
             throw CutOverPhrases.refusal("The mirror has no such topic. \"barnabas mirror status\" lists its topics.");
         }
+        return chosen;
+    }
+
+    /** Like {@link #of}, but also refuses a part of the choice that matches nothing. */
+    static ChosenTopics ofEachPart(MirrorClusters migration, MirrorState state, TopicChoice choice) {
+        var chosen = of(state, choice);
+        new FindingsVerdict(migration, choice.unmatched(state)).requireClear();
         return chosen;
     }
 

@@ -7,6 +7,7 @@ import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
 import io.barnabas.broker.tool.mirror.TopicChoice;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.protocol.TopicPartition;
 
 /** All that a cut-over can do while the applications still run, so that their pause is short. */
@@ -45,9 +46,7 @@ final class CutOverPreparation {
             return CopyConditions.requireInSync(migration.target(), look.get());
         });
         if (!down.isEmpty()) {
-            migration
-                    .output()
-                    .warn("The replicas on these of our brokers are down: " + CutOverPhrases.some(down) + ".");
+            migration.output().warn("The replicas on these of our brokers are down: " + SyncPhrases.some(down) + ".");
         }
     }
 

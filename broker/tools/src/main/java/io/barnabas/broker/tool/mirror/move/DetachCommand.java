@@ -23,7 +23,7 @@ public final class DetachCommand {
     }
 
     public void run(TopicChoice choice, boolean confirmed) {
-        var chosen = ChosenTopics.of(migration.state(), choice);
+        var chosen = ChosenTopics.ofEachPart(migration, migration.state(), choice);
         var toDetach = toDetach(chosen);
         if (toDetach.isEmpty() && chosen.in(MirrorTopicState.DETACHED).isEmpty()) {
             throw CutOverPhrases.refusal("Only a topic that is still mirrored can be detached, and none of these is.");

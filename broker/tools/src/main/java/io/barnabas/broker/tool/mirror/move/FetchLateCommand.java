@@ -18,6 +18,7 @@ import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.check.StoredBatchReader;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit.LateRange;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.broker.tool.mirror.groups.LateCommits;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorTopicState;
@@ -73,7 +74,9 @@ public final class FetchLateCommand {
 
     private LatePlan plan(TopicChoice choice) {
         var state = migration.stateWithNotes();
-        if (ChosenTopics.of(state, choice).in(MirrorTopicState.MOVED).isEmpty()) {
+        if (ChosenTopics.ofEachPart(migration, state, choice)
+                .in(MirrorTopicState.MOVED)
+                .isEmpty()) {
             throw CutOverPhrases.refusal("None of these topics has moved, so nothing is late.");
         }
         var audit = new MigrationAudit(migration, state, choice);
@@ -172,7 +175,7 @@ public final class FetchLateCommand {
                 offsets == 0
                         ? "The source has no late records, except perhaps in open transactions."
                         : "This would fetch " + CutOverPhrases.count(offsets, "late record") + " of "
-                                + CutOverPhrases.some(plan.ranges().stream()
+                                + SyncPhrases.some(plan.ranges().stream()
                                         .map(LateRange::place)
                                         .toList()) + ". " + NEW_OFFSETS);
         lines.add("Nothing was changed. Add --yes to do it.");

@@ -20,6 +20,7 @@ import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.broker.tool.mirror.copy.GroupCopyPlan;
 import io.barnabas.broker.tool.mirror.copy.GroupOffsetsSnapshot;
 import io.barnabas.broker.tool.mirror.copy.OffsetSync;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.broker.tool.mirror.copy.SyncReport;
 import io.barnabas.broker.tool.mirror.groups.GroupPositions;
 import io.barnabas.broker.tool.mirror.groups.HandoverNotes;
@@ -43,7 +44,7 @@ final class GroupHandover {
         var members = SourceGroups.members(cluster, topics::contains);
         if (!members.isEmpty()) {
             throw StepRepeater.notYet(
-                    "Groups still have members " + where + ": " + CutOverPhrases.some(members.keySet()) + ".");
+                    "Groups still have members " + where + ": " + SyncPhrases.some(members.keySet()) + ".");
         }
     }
 
@@ -213,7 +214,7 @@ final class GroupHandover {
                     .filter(topic -> !moving.contains(topic) && !moved.contains(topic))
                     .toList();
             if (!staying.isEmpty()) {
-                groups.add("The group " + group + " also reads " + CutOverPhrases.some(staying)
+                groups.add("The group " + group + " also reads " + SyncPhrases.some(staying)
                         + ", which this command leaves behind. A consumer reads from only one cluster.");
             }
         });

@@ -81,10 +81,10 @@ final class LatePartitionFetch {
         save(LateRecordsNote.fetched(Math.max(to, note.pendingUpTo())));
     }
 
-    static SourceWriteLimits limitsHere(MirrorClusters migration, String topic) {
+    static TopicWriteLimits limitsHere(MirrorClusters migration, String topic) {
         var configs = migration.target().configs().ofTopics(List.of(topic)).get(topic);
         Client.check(configs.errorCode(), configs.errorMessage());
-        return new SourceWriteLimits(configs, false);
+        return new TopicWriteLimits(configs, false);
     }
 
     /** A leader copies until it learns of the move, so the first late records may be here already, at their offsets. */

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import io.barnabas.broker.tool.mirror.copy.LastSync;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.protocol.TopicPartition;
 
 /** What may be missing after a forced cut-over, as far as our brokers know. */
@@ -28,7 +29,7 @@ final class PossibleLosses {
                     .map(entry -> entry.getKey() + ": " + entry.getValue())
                     .toList();
             sentences.add("The source was last seen with " + CutOverPhrases.count(records(), "record")
-                    + " that the copy lacks (" + CutOverPhrases.some(each) + ").");
+                    + " that the copy lacks (" + SyncPhrases.some(each) + ").");
         }
         sentences.add("Transactions may be torn: committed in one partition, and aborted or missing in another.");
         long syncMs = topics.state().newest().lastSyncMs();

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 
 import io.barnabas.broker.client.PartitionAdmin;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.DescribeProducersResponse.ProducerState;
 
@@ -34,7 +35,7 @@ final class PostMoveAbort {
     List<String> sentences() {
         return aborted.entrySet().stream()
                 .map(entry -> "Aborted the open transaction of the source's producer " + entry.getKey() + " in "
-                        + CutOverPhrases.some(entry.getValue()) + ".")
+                        + SyncPhrases.some(entry.getValue()) + ".")
                 .toList();
     }
 

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.client.LogBound;
 import io.barnabas.broker.tool.mirror.MirrorClusters;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.broker.tool.mirror.groups.GroupPositions;
 import io.barnabas.protocol.TopicPartition;
 
@@ -128,7 +129,7 @@ final class SourceActivity {
     }
 
     private static Optional<String> naming(String beginning, Collection<?> names) {
-        return names.isEmpty() ? Optional.empty() : Optional.of(beginning + CutOverPhrases.some(names) + ".");
+        return names.isEmpty() ? Optional.empty() : Optional.of(beginning + SyncPhrases.some(names) + ".");
     }
 
     long sinceLookMs() {

@@ -93,7 +93,7 @@ final class SourceWriteBack {
                     movedAt,
                     note(topics, topics.state().topic(place.topic())),
                     leaders,
-                    new SourceWriteLimits(configs.get(place.topic())).mostBatchBytes());
+                    new TopicWriteLimits(configs.get(place.topic())).mostBatchBytes());
             PartitionWriteBack.requireOurs(source, topics, place, Math.max(movedAt, starts.get(place)), end);
             migration.output().progress("Writing the new records of " + place + " to the source.");
             resending.send(ours, topics, end);

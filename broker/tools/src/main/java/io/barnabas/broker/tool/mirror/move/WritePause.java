@@ -16,6 +16,7 @@ import io.barnabas.broker.tool.mirror.SourceGroups;
 import io.barnabas.broker.tool.mirror.access.PermissionCheck;
 import io.barnabas.broker.tool.mirror.copy.MigrationAudit;
 import io.barnabas.broker.tool.mirror.copy.MirrorSync;
+import io.barnabas.broker.tool.mirror.copy.SyncPhrases;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.mirror.MirrorAction;
 import io.barnabas.protocol.mirror.MirrorNoteKind;
@@ -140,7 +141,7 @@ final class WritePause {
                 .withoutCopy(state, options.topics());
         if (!uncopied.isEmpty()) {
             quiet = null;
-            throw StepRepeater.notYet("The source has new topics: " + CutOverPhrases.some(uncopied) + ".");
+            throw StepRepeater.notYet("The source has new topics: " + SyncPhrases.some(uncopied) + ".");
         }
     }
 
@@ -162,7 +163,7 @@ final class WritePause {
         var hindrances = new ArrayList<String>();
         var members = SourceGroups.members(source, names::contains).keySet();
         if (!members.isEmpty()) {
-            hindrances.add("Groups still have members at the source: " + CutOverPhrases.some(members) + ".");
+            hindrances.add("Groups still have members at the source: " + SyncPhrases.some(members) + ".");
         }
         // The last stable offset is at most the high watermark, and that at most the log end, which is read later.
         var stable = source.partitions().bounds(names, LogBound.LAST_STABLE);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-class SourceWriteLimitsTest {
+class TopicWriteLimitsTest {
     private static final long NOW_MS = 1_000_000;
 
     /** Records of 5,000 bytes that compress well and have no key, from a minute ago and ahead. One of three replicas is in the ISR. */
@@ -36,7 +36,7 @@ class SourceWriteLimitsTest {
                 .add(new DescribeConfigsResponse.DescribeConfigsResourceResult()
                         .name(config[0])
                         .value(config[1])));
-        var limits = new SourceWriteLimits(described);
+        var limits = new TopicWriteLimits(described);
         var batch = new RecordBatchBuilder()
                 .append(NOW_MS - 60_000, null, new byte[5_000])
                 .append(NOW_MS + 60_000, null, new byte[5_000])

@@ -16,7 +16,7 @@ import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.record.RecordBatchBuilder;
 
 /** Finds the configs by which one topic would refuse new records. A key that its cluster lacks sets no limit. */
-final class SourceWriteLimits {
+final class TopicWriteLimits {
     private static final String BEFORE = "message.timestamp.before.max.ms";
     private static final String AFTER = "message.timestamp.after.max.ms";
     /** Up to Kafka 3.9, it counts where the other two set no limit. */
@@ -37,11 +37,11 @@ final class SourceWriteLimits {
     /** Of the partitions that may have too few. */
     private long smallestIsr = Long.MAX_VALUE;
 
-    SourceWriteLimits(DescribeConfigsResult ofSource) {
+    TopicWriteLimits(DescribeConfigsResult ofSource) {
         this(ofSource, true);
     }
 
-    SourceWriteLimits(DescribeConfigsResult described, boolean isAtSource) {
+    TopicWriteLimits(DescribeConfigsResult described, boolean isAtSource) {
         this.isAtSource = isAtSource;
         topic = described.resourceName();
         described.configs().stream()
