@@ -14,6 +14,7 @@ import io.barnabas.broker.network.peer.PeerSecurity;
 import io.barnabas.broker.network.tls.AdminTls;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.network.tls.RequestedRenewals;
+import io.barnabas.broker.plugin.PluginException;
 import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.security.acl.EnforcedAcls;
@@ -56,7 +57,9 @@ final class NodeSecurity implements AutoCloseable {
             toControllers = parts.add(PeerSecurity.toControllers(config, tls));
         } catch (RuntimeException e) {
             parts.close();
-            throw e instanceof SettingsException ? new ConfigException(e.getMessage()) : e;
+            throw e instanceof SettingsException || e instanceof PluginException
+                    ? new ConfigException(e.getMessage())
+                    : e;
         }
     }
 

@@ -173,7 +173,7 @@ class BrokerArchitectureTest {
      *   <li>{@code admin}, {@code groupview}, {@code web}, {@code http}, {@code AdminEndpoint}, {@code LoopProbe}: the threads of the admin endpoint, which wait for answers. A simulation does not open it
      *   <li>{@code WheelTimer}, {@code RequestThreads}, {@code PatternThread}, {@code IoLoop}, {@code StallWatch}, {@code PeerAddressLookup}: a
      *       simulation replaces them
-     *   <li>{@code TlsThreads}, {@code HostLookups}, {@code SystemNames}: a simulation has no TLS, and no limits for
+     *   <li>{@code TlsThreads}, {@code PluginThreads}, {@code HostLookups}, {@code SystemNames}: a simulation has no TLS, no plugins, and no limits for
      *       host names
      * </ul>
      */
@@ -191,7 +191,7 @@ class BrokerArchitectureTest {
                         "..broker.web..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|PeerAddressLookup|TlsThreads|HostLookups|SystemNames)(\\$.*)?")
+                        ".*\\.(Main|Preload|RealEnvironment|AdminEndpoint|LoopProbe|IoLoop|StallWatch|WheelTimer|RequestThreads|PatternThread|PeerAddressLookup|TlsThreads|PluginThreads|HostLookups|SystemNames)(\\$.*)?")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(classes);

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.plugin.PluginLoader;
 
 /**
  * The configuration of one node: a KRaft server.properties as Apache Kafka reads it, and the dynamic configs on
@@ -32,14 +33,17 @@ public final class BrokerConfig {
     private final ConfigLayers layers;
     private final Listeners listeners;
     private final List<String> unresolved;
+    private final PluginLoader plugins;
 
-    private BrokerConfig(ConfigLayers layers, List<String> unresolved) {
+    private BrokerConfig(ConfigLayers layers, List<String> unresolved, PluginLoader plugins) {
+        this.plugins = plugins;
         this.unresolved = unresolved;
         this.layers = layers;
         this.listeners = Listeners.of(this);
     }
 
-    private BrokerConfig(ConfigLayers layers, Listeners listeners) {
+    private BrokerConfig(ConfigLayers layers, Listeners listeners, PluginLoader plugins) {
+        this.plugins = plugins;
         this.unresolved = List.of();
         this.layers = layers;
         this.listeners = listeners;
@@ -79,7 +83,7 @@ public final class BrokerConfig {
         var layers = new ConfigLayers(Map.of(), Map.of(), completed);
         var unresolved = new ArrayList<>(resolved.failures());
         unresolved.addAll(ConfigProviders.secretsWithoutProvider(written));
-        var config = new BrokerConfig(layers, List.copyOf(unresolved));
+        var config = new BrokerConfig(layers, List.copyOf(unresolved), new PluginLoader(values, System.getenv()));
         ConfigChecks.checkTogether(config);
         return config;
     }
@@ -91,7 +95,7 @@ public final class BrokerConfig {
      * @param ofBroker the configs of this node's own BROKER resource
      */
     public BrokerConfig withDynamic(Map<String, String> ofCluster, Map<String, String> ofBroker) {
-        return new BrokerConfig(new ConfigLayers(ofBroker, ofCluster, layers.ofFile()), listeners);
+        return new BrokerConfig(new ConfigLayers(ofBroker, ofCluster, layers.ofFile()), listeners, plugins);
     }
 
     public ConfigLayers layers() {
@@ -290,6 +294,11 @@ public final class BrokerConfig {
     /** The keys {@code ssl.*} and {@code sasl.*} as one listener sees them. */
     public SecuritySettings securityOf(String listenerName) {
         return SecuritySettings.of(layers().all()).ofListener(listenerName);
+    }
+
+    /** The jars of {@code plugin.path} and CLASSPATH. */
+    public PluginLoader plugins() {
+        return plugins;
     }
 
     public boolean enforcesAcls() {

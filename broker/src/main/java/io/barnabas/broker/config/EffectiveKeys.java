@@ -14,6 +14,7 @@ public final class EffectiveKeys {
             "add.partitions.to.txn.retry.backoff.ms",
             "admin.listeners",
             "admin.metrics.token",
+            "plugin.path",
             "admin.page.listener.name",
             "admin.page.records",
             "advertised.listeners",

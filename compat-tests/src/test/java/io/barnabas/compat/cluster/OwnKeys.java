@@ -8,6 +8,7 @@ public final class OwnKeys {
     public static final Set<String> NAMES = Set.of(
             "admin.listeners",
             "admin.metrics.token",
+            "plugin.path",
             "admin.page.listener.name",
             "admin.page.records",
             "allow.everyone.if.no.acl.found",
