@@ -3,9 +3,10 @@ package io.barnabas.broker.request;
 /**
  * Who a client is.
  *
- * @param text the type and the name, as ACLs have them: {@code User:alice}
+ * @param text the type and the name, as ACLs have them: {@code User:alice}. A principal builder may choose any type
+ * @param built null unless a principal builder has made it
  */
-public record ClientPrincipal(String text, Proof proof) {
+public record ClientPrincipal(String text, Proof proof, BuiltPrincipal built) {
     private static final String USER = "User:";
 
     /** A client that has neither logged in nor shown a certificate. */
@@ -19,8 +20,16 @@ public record ClientPrincipal(String text, Proof proof) {
         DELEGATION_TOKEN
     }
 
+    public ClientPrincipal(String text, Proof proof) {
+        this(text, proof, null);
+    }
+
     public static ClientPrincipal user(String name, Proof proof) {
         return new ClientPrincipal(USER + name, proof);
+    }
+
+    public String type() {
+        return text.substring(0, text.indexOf(':'));
     }
 
     /** The name without its type. Quotas use it. */
