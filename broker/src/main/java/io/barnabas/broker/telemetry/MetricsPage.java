@@ -7,16 +7,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
-import io.barnabas.protocol.ErrorCode;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
 import io.prometheus.client.CollectorRegistry;
@@ -68,34 +65,35 @@ final class MetricsPage {
     /** Converts the metrics in {@link Telemetry} to Prometheus families. */
     private static final class Families extends Collector {
         private static final String REQUESTS = "kafka_network_requestmetrics_";
-        /** The quantiles that Kafka has, as the JMX exporter writes them. */
-        private static final List<String> QUANTILES = List.of("0.50", "0.75", "0.95", "0.98", "0.99", "0.999");
 
         private final Telemetry telemetry;
         private final LongSupplier clock;
         private final long maxBytes;
-        /** The recent durations of requests, by API. */
-        private final Map<String, RecentTimes> recent = new HashMap<>();
+        private PageSink.Windows windows;
         /** Sources that failed at the last scrape. */
-        private final Set<Supplier<List<Family>>> failing = Collections.newSetFromMap(new IdentityHashMap<>());
+        private final Set<Object> failing = Collections.newSetFromMap(new IdentityHashMap<>());
 
         Families(Telemetry telemetry, LongSupplier clock, long maxBytes) {
             this.maxBytes = maxBytes;
             this.telemetry = telemetry;
             this.clock = clock;
+            windows = new PageSink.Windows(clock.getAsLong());
         }
 
         @Override
         public List<MetricFamilySamples> collect() {
-            var families = new ArrayList<MetricFamilySamples>();
+            var previous = windows;
+            windows = new PageSink.Windows(clock.getAsLong());
+            var sink = new PageSink(previous, windows);
+            telemetry.declared().forEach(source -> read(source, () -> source.list(sink)));
+            var families = new ArrayList<>(sink.families());
             requests(families);
-            topics(families);
             var series = new LinkedHashMap<String, MetricFamilySamples>();
             telemetry.counters().forEach((key, adder) -> add(series, Type.COUNTER, key, adder.sum()));
             telemetry.gauges().forEach((key, gauge) -> add(series, Type.GAUGE, key, gauge.getAsDouble()));
             families.addAll(series.values());
             for (var source : telemetry.sources()) {
-                found(source).forEach(found -> families.add(family(found)));
+                read(source, () -> source.get().forEach(found -> families.add(family(found))));
             }
             long omitted = PageLimit.cutFamilies(families, maxBytes);
             families.add(family(Family.gauge(
@@ -105,12 +103,11 @@ final class MetricsPage {
             return families;
         }
 
-        /** The families of one source. If a source fails, only its own families are missing from the page. */
-        private List<Family> found(Supplier<List<Family>> source) {
+        /** If a source fails, only its own families are missing from the page. */
+        private void read(Object source, Runnable reading) {
             try {
-                var found = source.get();
+                reading.run();
                 failing.remove(source);
-                return found;
             } catch (RuntimeException e) {
                 if (failing.add(source)) {
                     LOG.error(
@@ -118,7 +115,6 @@ final class MetricsPage {
                                     + " failures are not logged until they can be read again",
                             e);
                 }
-                return List.of();
             }
         }
 
@@ -131,41 +127,17 @@ final class MetricsPage {
         }
 
         private void requests(List<MetricFamilySamples> families) {
-            var byVersion = new ArrayList<Sample>();
-            var errors = new ArrayList<Sample>();
             var in = new ArrayList<Sample>();
             var out = new ArrayList<Sample>();
-            var times = new ArrayList<Sample>();
             var buckets = new ArrayList<Sample>();
             for (var request : telemetry.requests()) {
                 var api = request.api();
-                request.requestsByVersion()
-                        .forEach((version, count) -> byVersion.add(new Sample(
-                                REQUESTS + "requests_total",
-                                List.of("request", "version"),
-                                List.of(api, version.toString()),
-                                count)));
-                request.errorsByCode()
-                        .forEach((code, count) -> errors.add(new Sample(
-                                REQUESTS + "errors_total",
-                                List.of("request", "error"),
-                                List.of(api, ErrorCode.of(code.shortValue()).name()),
-                                count)));
                 in.add(sample(REQUESTS + "requestbytes_total", api, request.requestSizeBytes()));
                 out.add(sample(REQUESTS + "responsebytes_total", api, request.responseSizeBytes()));
-                quantiles(times, api, request.total());
-                histogram(times, buckets, api, request.total());
+                histogram(buckets, api, request.total());
             }
-            families.add(family(REQUESTS + "requests", Type.COUNTER, "Requests answered", byVersion));
-            families.add(family(
-                    REQUESTS + "errors", Type.COUNTER, "Error codes in responses; NONE means no" + " error", errors));
             families.add(family(REQUESTS + "requestbytes", Type.COUNTER, "Bytes of requests", in));
             families.add(family(REQUESTS + "responsebytes", Type.COUNTER, "Bytes of responses", out));
-            families.add(family(
-                    REQUESTS + "totaltimems",
-                    Type.SUMMARY,
-                    "Milliseconds from reading a request's last byte until its response is passed to the socket",
-                    times));
             // One name cannot have both quantiles and buckets, so the buckets are a family of their own.
             families.add(family(
                     REQUESTS + "totaltimems_bucket",
@@ -174,19 +146,7 @@ final class MetricsPage {
                     buckets));
         }
 
-        private void quantiles(List<Sample> samples, String api, TimeHistogram histogram) {
-            var times = recent.computeIfAbsent(api, name -> new RecentTimes());
-            times.update(histogram, clock.getAsLong());
-            for (var quantile : QUANTILES) {
-                samples.add(new Sample(
-                        REQUESTS + "totaltimems",
-                        List.of("request", "quantile"),
-                        List.of(api, quantile),
-                        times.quantileMs(Double.parseDouble(quantile))));
-            }
-        }
-
-        private static void histogram(List<Sample> samples, List<Sample> buckets, String api, TimeHistogram histogram) {
+        private static void histogram(List<Sample> buckets, String api, TimeHistogram histogram) {
             long below = 0;
             for (var bucket = 0; bucket < TimeHistogram.BUCKETS; bucket++) {
                 below += histogram.count(bucket);
@@ -195,30 +155,6 @@ final class MetricsPage {
                         List.of("request", "le"),
                         List.of(api, doubleToGoString(TimeHistogram.upperBoundMs(bucket))),
                         below));
-            }
-            samples.add(sample(REQUESTS + "totaltimems_count", api, below));
-            samples.add(sample(REQUESTS + "totaltimems_sum", api, histogram.sumMs()));
-        }
-
-        private void topics(List<MetricFamilySamples> families) {
-            var topics = telemetry.topics();
-            for (var count : TopicTelemetry.Count.values()) {
-                var name = count.metricName() + "_total";
-                var samples = new ArrayList<Sample>();
-                var total = telemetry.deletedTopics().value(count);
-                for (var topic : topics) {
-                    var value = topic.value(count);
-                    total += value;
-                    if (value > 0 || !count.isOfShareGroups()) {
-                        samples.add(new Sample(name, List.of("topic"), List.of(topic.topic()), value));
-                    }
-                }
-                samples.add(0, new Sample(name, List.of(), List.of(), total));
-                families.add(family(
-                        count.metricName(),
-                        Type.COUNTER,
-                        "By topic, and without a label for all topics" + " together",
-                        samples));
             }
         }
 

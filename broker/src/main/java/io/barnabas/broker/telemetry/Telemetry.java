@@ -39,6 +39,27 @@ public final class Telemetry {
     private final List<Supplier<List<Family>>> sources = new CopyOnWriteArrayList<>();
     private static final long WAIT_MS = 1_000;
     private final Lock collecting = new ReentrantLock();
+    private final Map<MetricSeries, LongAdder> declaredCounters = new ConcurrentHashMap<>();
+    private final List<MetricSource> declared = new CopyOnWriteArrayList<>();
+
+    public Telemetry() {
+        declare(sink -> requests().forEach(request -> RequestSeries.list(request, sink)));
+        declare(new TopicSeries(this));
+    }
+
+    /** Adds metrics that Kafka has too, for both JMX and /metrics. The source is not called until one of them is used. */
+    public void declare(MetricSource source) {
+        declared.add(source);
+    }
+
+    /** The count of a meter or a total. Equal arguments return the same counter. */
+    public LongAdder counter(KafkaMetric metric, String... tagValues) {
+        return declaredCounters.computeIfAbsent(new MetricSeries(metric, List.of(tagValues)), series -> {
+            var counter = new LongAdder();
+            declare(sink -> sink.add(metric, counter::sum, tagValues));
+            return counter;
+        });
+    }
 
     /**
      * The counters of one API by Kafka's name, such as "Produce". Fetches count as "Fetch" and also as "FetchConsumer"
@@ -55,7 +76,7 @@ public final class Telemetry {
     }
 
     /** Stops listing a deleted topic; its counts stay in the totals over all topics. */
-    public void forgetTopic(String topic) {
+    public synchronized void forgetTopic(String topic) {
         var gone = topics.remove(topic);
         if (gone != null) {
             deletedTopics.addAll(gone);
@@ -131,8 +152,17 @@ public final class Telemetry {
         return List.copyOf(topics.values());
     }
 
-    TopicTelemetry deletedTopics() {
-        return deletedTopics;
+    /** Synchronized with {@link #forgetTopic}, so that it never shrinks. */
+    synchronized long totalOfTopics(TopicTelemetry.Count count) {
+        long total = deletedTopics.value(count);
+        for (var topic : topics.values()) {
+            total += topic.value(count);
+        }
+        return total;
+    }
+
+    List<MetricSource> declared() {
+        return declared;
     }
 
     Map<Series, LongAdder> counters() {

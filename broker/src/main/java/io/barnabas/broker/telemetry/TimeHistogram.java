@@ -1,12 +1,13 @@
 package io.barnabas.broker.telemetry;
 
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A histogram of durations. The upper bounds of its buckets double from 16 µs to 2^25 µs (33.6 s); one more bucket
  * holds longer durations. Any thread, lock-free; finding the bucket takes one instruction.
  */
-final class TimeHistogram {
+public final class TimeHistogram {
 
     static final int LOWEST_EXPONENT = 4;
     static final int HIGHEST_EXPONENT = 25;
@@ -14,18 +15,36 @@ final class TimeHistogram {
 
     private final LongAdder[] counts = new LongAdder[BUCKETS];
     private final LongAdder sumNs = new LongAdder();
+    // These write only when they change.
+    private final LongAccumulator minNs = new LongAccumulator(Math::min, Long.MAX_VALUE);
+    private final LongAccumulator maxNs = new LongAccumulator(Math::max, 0);
 
-    TimeHistogram() {
+    public TimeHistogram() {
         for (var i = 0; i < BUCKETS; i++) {
             counts[i] = new LongAdder();
         }
     }
 
-    void record(long durationNs) {
+    public void record(long durationNs) {
         var micros = Math.max(0, durationNs) / 1_000;
         var exponent = micros <= 1 ? 0 : 64 - Long.numberOfLeadingZeros(micros - 1);
         counts[Math.min(Math.max(exponent, LOWEST_EXPONENT) - LOWEST_EXPONENT, BUCKETS - 1)].increment();
         sumNs.add(Math.max(0, durationNs));
+        minNs.accumulate(Math.max(0, durationNs));
+        maxNs.accumulate(durationNs);
+    }
+
+    /** For a {@link BeanType#sizeHistogram}, whose buckets double from 16 to 2^25. */
+    public void recordSize(long size) {
+        record(size * 1_000);
+    }
+
+    public long count() {
+        long count = 0;
+        for (var bucket : counts) {
+            count += bucket.sum();
+        }
+        return count;
     }
 
     long count(int bucket) {
@@ -39,5 +58,19 @@ final class TimeHistogram {
 
     double sumMs() {
         return sumNs.sum() / 1_000_000.0;
+    }
+
+    /** 0 without durations. */
+    double minMs() {
+        return Math.min(minNs.get(), maxNs.get()) / 1_000_000.0;
+    }
+
+    double maxMs() {
+        return maxNs.get() / 1_000_000.0;
+    }
+
+    /** Keeps an estimate from the buckets within the durations that have occurred. */
+    double clamp(double estimateMs) {
+        return Math.max(minMs(), Math.min(estimateMs, maxMs()));
     }
 }

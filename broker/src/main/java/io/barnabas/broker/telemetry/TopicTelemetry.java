@@ -5,39 +5,45 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counters of one topic (kafka.server:type=BrokerTopicMetrics). Any thread, lock-free. */
 public final class TopicTelemetry {
 
-    /** The counters, each with the middle part of its Prometheus name. */
+    /** The counters, with Kafka's names. */
     enum Count {
-        MESSAGES_IN("messagesin"),
-        BYTES_IN("bytesin"),
-        BYTES_OUT("bytesout"),
-        BYTES_REJECTED("bytesrejected"),
-        PRODUCE_REQUESTS("totalproducerequests"),
-        FETCH_REQUESTS("totalfetchrequests"),
-        FAILED_PRODUCE_REQUESTS("failedproducerequests"),
-        FAILED_FETCH_REQUESTS("failedfetchrequests"),
-        SHARE_FETCH_REQUESTS("totalsharefetchrequests"),
-        FAILED_SHARE_FETCH_REQUESTS("failedsharefetchrequests"),
-        SHARE_ACKNOWLEDGEMENTS("totalshareacknowledgementrequests"),
-        FAILED_SHARE_ACKNOWLEDGEMENTS("failedshareacknowledgementrequests"),
-        REPLICATION_BYTES_IN("replicationbytesin"),
-        REPLICATION_BYTES_OUT("replicationbytesout"),
-        NO_KEY_IN_COMPACTED("nokeycompactedtopicrecords"),
-        INVALID_CRC("invalidmessagecrcrecords"),
-        INVALID_OFFSET_OR_SEQUENCE("invalidoffsetorsequencerecords");
+        MESSAGES_IN("MessagesInPerSec", "messages"),
+        BYTES_IN("BytesInPerSec", "bytes"),
+        BYTES_OUT("BytesOutPerSec", "bytes"),
+        BYTES_REJECTED("BytesRejectedPerSec", "bytes"),
+        PRODUCE_REQUESTS("TotalProduceRequestsPerSec", "requests"),
+        FETCH_REQUESTS("TotalFetchRequestsPerSec", "requests"),
+        FAILED_PRODUCE_REQUESTS("FailedProduceRequestsPerSec", "requests"),
+        FAILED_FETCH_REQUESTS("FailedFetchRequestsPerSec", "requests"),
+        SHARE_FETCH_REQUESTS("TotalShareFetchRequestsPerSec", "requests"),
+        FAILED_SHARE_FETCH_REQUESTS("FailedShareFetchRequestsPerSec", "requests"),
+        SHARE_ACKNOWLEDGEMENTS("TotalShareAcknowledgementRequestsPerSec", "requests"),
+        FAILED_SHARE_ACKNOWLEDGEMENTS("FailedShareAcknowledgementRequestsPerSec", "requests"),
+        REPLICATION_BYTES_IN("ReplicationBytesInPerSec", "bytes"),
+        REPLICATION_BYTES_OUT("ReplicationBytesOutPerSec", "bytes"),
+        NO_KEY_IN_COMPACTED("NoKeyCompactedTopicRecordsPerSec", "requests"),
+        INVALID_CRC("InvalidMessageCrcRecordsPerSec", "requests"),
+        INVALID_OFFSET_OR_SEQUENCE("InvalidOffsetOrSequenceRecordsPerSec", "requests");
 
-        private final String name;
+        private final KafkaMetric metric;
 
-        Count(String name) {
-            this.name = "kafka_server_brokertopicmetrics_" + name;
+        Count(String name, String eventType) {
+            metric = BeanType.server("BrokerTopicMetrics", "topic")
+                    .meter(name, eventType, "By topic, and without a label for all topics together");
         }
 
         /** Most topics have no share group, so they get such a series only when it has counted. */
         boolean isOfShareGroups() {
-            return name.contains("share");
+            return metric.name().contains("Share");
         }
 
-        String metricName() {
-            return name;
+        /** Kafka has only the total of replication, so dashboards add up all of its series. */
+        boolean isByTopic() {
+            return this != REPLICATION_BYTES_IN && this != REPLICATION_BYTES_OUT;
+        }
+
+        KafkaMetric metric() {
+            return metric;
         }
     }
 

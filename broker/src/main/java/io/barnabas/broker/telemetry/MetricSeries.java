@@ -1,0 +1,25 @@
+package io.barnabas.broker.telemetry;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A metric with a value for each of its tags that is not constant. */
+record MetricSeries(KafkaMetric metric, List<String> tagValues) {
+
+    /** The tags in Kafka's order. As in Kafka, one with an empty value is left out. */
+    Map<String, String> tags(boolean withConstants) {
+        var tags = new LinkedHashMap<String, String>();
+        var values = tagValues.iterator();
+        for (var tag : metric.bean().tags()) {
+            int equals = tag.indexOf('=');
+            if (equals < 0) {
+                tags.put(tag, values.next());
+            } else if (withConstants) {
+                tags.put(tag.substring(0, equals), tag.substring(equals + 1));
+            }
+        }
+        tags.values().removeIf(String::isEmpty);
+        return tags;
+    }
+}

@@ -1,0 +1,22 @@
+package io.barnabas.broker.telemetry;
+
+import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Takes the series of a {@link MetricSource}. An MBean keeps the supplier and calls it when it is read, on any thread, so
+ * a supplier must not block. The values of tags follow the order of the {@link BeanType}; an empty one leaves its tag out.
+ */
+public interface MetricSink {
+
+    /** @param value for a meter or a rate, the count so far; for a histogram, the number of values, which are all 0 */
+    void add(KafkaMetric metric, DoubleSupplier value, String... tagValues);
+
+    void histogram(KafkaMetric metric, TimeHistogram values, String... tagValues);
+
+    /** Only MBeans have texts. */
+    void text(KafkaMetric metric, Supplier<String> value, String... tagValues);
+
+    /** Whether the series go to /metrics, which has sums in some places where JMX has single beans. */
+    boolean isPage();
+}

@@ -1,0 +1,26 @@
+package io.barnabas.broker.telemetry;
+
+import io.barnabas.broker.telemetry.TopicTelemetry.Count;
+
+/** Lists the BrokerTopicMetrics of each topic, and their totals, which include deleted topics. */
+record TopicSeries(Telemetry telemetry) implements MetricSource {
+
+    @Override
+    public void list(MetricSink sink) {
+        var topics = telemetry.topics();
+        for (var count : Count.values()) {
+            sink.add(count.metric(), () -> telemetry.totalOfTopics(count), "");
+            for (var topic : topics) {
+                if (exists(topic, count, sink.isPage())) {
+                    sink.add(count.metric(), () -> topic.value(count), topic.topic());
+                }
+            }
+        }
+    }
+
+    /** As in Kafka, a topic gets a bean when it has something to count. */
+    private static boolean exists(TopicTelemetry topic, Count count, boolean isPage) {
+        boolean hasCounted = topic.value(count) > 0;
+        return isPage ? hasCounted || !count.isOfShareGroups() : hasCounted && count.isByTopic();
+    }
+}
