@@ -34,6 +34,7 @@ import io.barnabas.broker.handler.controller.AssignReplicasToDirsHandler;
 import io.barnabas.broker.handler.controller.BalanceReportHandler;
 import io.barnabas.broker.handler.controller.BrokerHeartbeatHandler;
 import io.barnabas.broker.handler.controller.BrokerRegistrationHandler;
+import io.barnabas.broker.handler.controller.ChangePolicies;
 import io.barnabas.broker.handler.controller.ControllerRegistrationHandler;
 import io.barnabas.broker.handler.controller.DiskUsageHandler;
 import io.barnabas.broker.handler.controller.ForwardToControllerHandler;
@@ -75,6 +76,7 @@ final class ControllerHandlers {
             Controller controller,
             ReplicaMover balance,
             SettingsConfirmation settings,
+            ChangePolicies policies,
             Quorum quorum,
             Cluster cluster,
             QuorumMember self,
@@ -85,7 +87,7 @@ final class ControllerHandlers {
         var handlers = new ArrayList<Handler<?>>();
         handlers.add(ApiVersionsHandler.ofController(
                 () -> handlers, new Features(cluster::image, config.kraftVersion()), cluster, onNode));
-        var scoped = new ScopedCalls(controller);
+        var scoped = new ScopedCalls(controller, policies);
         handlers.add(new CreateTopicsHandler(scoped::createTopics));
         handlers.add(new DeleteTopicsHandler(
                 new MutationCall<>(controller::deleteTopics), cluster, config.booleanValue("delete.topic.enable")));

@@ -36,6 +36,7 @@ import io.barnabas.broker.controlplane.quorum.VoterHistories;
 import io.barnabas.broker.handler.cluster.AddRaftVoterHandler;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
 import io.barnabas.broker.handler.cluster.UpdateRaftVoterHandler;
+import io.barnabas.broker.handler.controller.ChangePolicies;
 import io.barnabas.broker.handler.controller.MetadataFeedHandler;
 import io.barnabas.broker.handler.controller.RaftMessageHandler;
 import io.barnabas.broker.network.ConnectionLimits;
@@ -154,6 +155,7 @@ final class ControllerServer implements ControlPlane {
                 node.controller(),
                 balance,
                 settings,
+                parts.add(new ChangePolicies(config, timer)),
                 node.quorum(),
                 cluster,
                 self,

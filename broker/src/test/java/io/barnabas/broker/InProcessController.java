@@ -13,6 +13,7 @@ import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.controlplane.quorum.SupportedFeatures;
 import io.barnabas.broker.controlplane.quorum.TableConfigRules;
 import io.barnabas.broker.format.Release;
+import io.barnabas.broker.handler.controller.ChangePolicies;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
@@ -81,6 +82,7 @@ public final class InProcessController {
                 controller,
                 balance,
                 settings,
+                new ChangePolicies(config, timer),
                 quorum,
                 cluster,
                 self,

@@ -411,7 +411,7 @@ public final class BrokerConfig {
             default ->
                 throw new ConfigException(
                         "replica.selector.class=" + selector + " cannot be used, because Barnabas cannot load"
-                                + " plugins. Use org.apache.kafka.common.replica.RackAwareReplicaSelector, or"
+                                + " replica selectors. Use org.apache.kafka.common.replica.RackAwareReplicaSelector, or"
                                 + " remove the key to have consumers read from leaders.");
         };
     }

@@ -180,6 +180,15 @@ final class ConfigChecks {
     static List<String> warnings(Map<String, String> values) {
         var warnings = new ArrayList<String>();
         var idle = new ArrayList<String>();
+        var plugins = PluginSetting.in(values);
+        plugins.stream()
+                .filter(plugin -> plugin.support() == PluginSetting.PluginSupport.IGNORED
+                        && ConfigTable.BROKER.contains(plugin.key()))
+                .forEach(plugin ->
+                        warnings.add(plugin + " is not loaded, because such plugins need Kafka's server classes. "
+                                + plugin.alternative() + "."));
+        boolean hasPlugins =
+                plugins.stream().anyMatch(plugin -> plugin.support() == PluginSetting.PluginSupport.LOADED);
         for (var entry : new TreeMap<>(values).entrySet()) {
             var name = entry.getKey();
             var known = ConfigTable.BROKER.find(ConfigSynonyms.withoutPrefix(name));
@@ -194,7 +203,7 @@ final class ConfigChecks {
                         + ConfigTable.BROKER
                                 .nearest(name)
                                 .map(near -> ": did you mean " + near + "?")
-                                .orElse(", which is ignored."));
+                                .orElse(hasPlugins ? ", which only a plugin may read." : ", which is ignored."));
             } else if (!EffectiveKeys.isEffectiveInFile(name) && known.get().differsFromDefault(entry.getValue())) {
                 idle.add(name);
             }

@@ -16,8 +16,10 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.plugin.PluginException;
 import io.barnabas.broker.text.TextReader;
 import io.barnabas.storage.file.FileFailure;
 
@@ -36,6 +38,7 @@ public final class ConfigProviders {
     private final Map<String, String> written;
     private final Map<String, String> environment;
     private final List<String> names;
+    private final ProviderPlugins plugins;
     private final List<String> failures = new ArrayList<>();
 
     /**
@@ -49,6 +52,7 @@ public final class ConfigProviders {
     private ConfigProviders(Map<String, String> written, Map<String, String> environment) {
         this.written = written;
         this.environment = environment;
+        plugins = new ProviderPlugins(written, environment);
         names = items(written.getOrDefault(KEY, ""));
     }
 
@@ -58,8 +62,10 @@ public final class ConfigProviders {
         }
         var providers = new ConfigProviders(written, environment);
         var values = new TreeMap<>(written);
-        values.replaceAll((key, text) -> VARIABLE.matcher(text)
-                .replaceAll(variable -> Matcher.quoteReplacement(providers.replace(key, variable))));
+        try (providers.plugins) {
+            values.replaceAll((key, text) -> VARIABLE.matcher(text)
+                    .replaceAll(variable -> Matcher.quoteReplacement(providers.replace(key, variable))));
+        }
         return new Resolved(values, providers.failures.stream().distinct().toList());
     }
 
@@ -80,6 +86,16 @@ public final class ConfigProviders {
                 .sorted()
                 .map(key -> "The secret " + key + " has a variable whose provider is not in " + KEY + ".")
                 .toList();
+    }
+
+    /** Whether a key that works without TLS and SASL still has a variable of the user's own provider. */
+    static boolean lacksValueOfPlugin(Map<String, String> resolved) {
+        return resolved.keySet().stream()
+                .filter(key -> EffectiveKeys.isEffectiveInFile(key) && !key.contains("ssl.") && !key.contains("sasl."))
+                .flatMap(key -> VARIABLE.matcher(resolved.get(key)).results())
+                .anyMatch(variable -> !resolved.getOrDefault(KEY + "." + variable.group(1) + ".class", KAFKAS)
+                        .strip()
+                        .startsWith(KAFKAS));
     }
 
     static boolean hasVariable(String text) {
@@ -111,11 +127,26 @@ public final class ConfigProviders {
             case KAFKAS + "FileConfigProvider" -> property(allowed(provider, path), name);
             case KAFKAS + "DirectoryConfigProvider" -> entry(allowed(provider, path), name);
             case KAFKAS + "EnvVarConfigProvider" -> variable(provider, path, name);
-            default ->
-                throw new IOException(classKey + " must be FileConfigProvider, DirectoryConfigProvider or"
-                        + " EnvVarConfigProvider of the package " + KAFKAS.substring(0, KAFKAS.length() - 1)
-                        + ", because Barnabas cannot load plugins");
+            case "" -> throw new IOException(classKey + " is not set");
+            default -> ofPlugin(provider, path, name);
         };
+    }
+
+    private String ofPlugin(String provider, String path, String name) throws IOException {
+        var wanted = written.values().stream()
+                .flatMap(text -> VARIABLE.matcher(text).results())
+                .filter(variable -> variable.group(1).equals(provider)
+                        && Objects.requireNonNullElse(variable.group(2), "").equals(path))
+                .map(variable -> variable.group(3))
+                .collect(Collectors.toSet());
+        try {
+            if (plugins.values(provider, path, wanted).get(name) instanceof String value) {
+                return value;
+            }
+        } catch (PluginException e) {
+            throw new IOException(e.getMessage().replaceFirst("\\.$", ""), e);
+        }
+        throw new IOException("its provider does not know it");
     }
 
     private Path allowed(String provider, String text) throws IOException {

@@ -14,6 +14,8 @@ public final class EffectiveKeys {
             "add.partitions.to.txn.retry.backoff.ms",
             "admin.listeners",
             "admin.metrics.token",
+            "alter.config.policy.class.name",
+            "create.topic.policy.class.name",
             "plugin.path",
             "admin.page.listener.name",
             "admin.page.records",

@@ -11,13 +11,15 @@ public final class SecurityRefusals {
 
     /** Says why the node must not run with this configuration; empty if it may. */
     public static Optional<String> of(BrokerConfig config) {
-        if (!config.unresolved().isEmpty() && mayUseVariableAsSecret(config)) {
-            // The text of the variable would be a password that anybody can guess.
+        if (!config.unresolved().isEmpty()
+                && (mayUseVariableAsSecret(config)
+                        || ConfigProviders.lacksValueOfPlugin(config.layers().ofFile()))) {
+            // The text of the variable would be a password that anybody can guess, or a wrong rack or folder.
             return Optional.of(String.join(" ", config.unresolved()));
         }
         var ofTls = classesOfTls(config).toList();
         if (!ofTls.isEmpty()) {
-            return Optional.of("Barnabas cannot load plugins. Remove " + String.join(" and ", ofTls)
+            return Optional.of("Barnabas cannot load plugins for TLS. Remove " + String.join(" and ", ofTls)
                     + ", and set a keystore and a truststore in the format JKS, PKCS12 or PEM.");
         }
         return UnenforcedSecurity.refusal(config);

@@ -27,9 +27,10 @@ public final class UnenforcedSecurity {
         var keys = config.booleanValue(ACCEPTED) ? List.<String>of() : of(config);
         return keys.isEmpty()
                 ? Optional.empty()
-                : Optional.of("Barnabas cannot load plugins, so it cannot enforce " + String.join(", ", keys)
-                        + ". Remove these settings, or set " + ACCEPTED
-                        + "=true to run without this protection and without ACLs.");
+                : Optional.of(
+                        "Barnabas cannot load this kind of plugin, so it cannot enforce " + String.join(", ", keys)
+                                + ". Remove these settings, or set " + ACCEPTED
+                                + "=true to run without this protection and without ACLs.");
     }
 
     /** Says what has no effect because the operator has accepted it; empty if there is nothing. */
@@ -41,6 +42,8 @@ public final class UnenforcedSecurity {
         if (AclRules.KAFKA_AUTHORIZERS.contains(authorizer(config))) {
             keys.add(0, AUTHORIZER + " (every client can read, change and delete everything)");
         }
+        addIfSet(config, "create.topic.policy.class.name", "topics would be created without its check", keys);
+        addIfSet(config, "alter.config.policy.class.name", "configs would be changed without its check", keys);
         if (blocksAddresses(config)) {
             keys.add("max.connections.per.ip.overrides (addresses with 0 connections can connect)");
         }
@@ -58,9 +61,11 @@ public final class UnenforcedSecurity {
         principalBuilders(config)
                 .forEach(key -> found.add(key + " (ssl.principal.mapping.rules and"
                         + " sasl.kerberos.principal.to.local.rules can replace most such classes)"));
-        addIfSet(config, "create.topic.policy.class.name", "topics would be created without its check", found);
-        addIfSet(config, "alter.config.policy.class.name", "configs would be changed without its check", found);
-        addIfSet(config, "client.quota.callback.class", "no client would have a quota", found);
+        addIfSet(
+                config,
+                "client.quota.callback.class",
+                "default quotas and log.dir.min.free.bytes can replace most such classes",
+                found);
         return found;
     }
 

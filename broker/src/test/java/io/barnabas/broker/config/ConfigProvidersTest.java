@@ -68,7 +68,7 @@ class ConfigProvidersTest {
     @CsvSource({
         "config.providers.file.param.allowed.paths, DIR/sub, ${file:DIR/sub/../secrets.properties:a}, does not include",
         "config.providers.env.param.allowlist.pattern, KAFKA_.*, ${env:PATH}, does not match PATH",
-        "config.providers.env.class, org.example.Vault, ${env:PATH}, cannot load plugins",
+        "config.providers.env.class, org.example.Vault, ${env:PATH}, the class org.example.Vault is missing",
         "broker.rack, a, ${file:DIR/secrets.properties:absent}, has no key absent",
         "broker.rack, a, ${file:DIR/absent:a}, absent",
     })

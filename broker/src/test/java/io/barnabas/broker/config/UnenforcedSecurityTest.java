@@ -30,15 +30,10 @@ class UnenforcedSecurityTest {
     @Test
     void theMessageNamesEachKeyItsConsequenceAndASolution() {
         assertEquals(
-                "Barnabas cannot load plugins, so it cannot enforce authorizer.class.name=org.example.Own (it has the rules of "
-                        + STANDARD
-                        + " only), create.topic.policy.class.name (topics would be created without its check). Remove these"
+                "Barnabas cannot load this kind of plugin, so it cannot enforce client.quota.callback.class (default quotas and"
+                        + " log.dir.min.free.bytes can replace most such classes). Remove these"
                         + " settings, or set allow.unenforced.security.settings=true to run without this protection and without ACLs.",
-                UnenforcedSecurity.refusal(with(
-                                "authorizer.class.name",
-                                "org.example.Own",
-                                "create.topic.policy.class.name",
-                                "org.example.Names"))
+                UnenforcedSecurity.refusal(with("client.quota.callback.class", "org.example.Quotas"))
                         .orElseThrow());
     }
 
@@ -47,8 +42,6 @@ class UnenforcedSecurityTest {
         "authorizer.class.name, org.example.Authorizer",
         "principal.builder.class, org.example.Principals",
         "listener.name.plaintext.principal.builder.class, org.example.Principals",
-        "create.topic.policy.class.name, org.example.Policy",
-        "alter.config.policy.class.name, org.example.Policy",
         "client.quota.callback.class, org.example.Quotas",
     })
     void unenforcedSettingsAreRefusedUntilTheOperatorAcceptsThem(String key, String value) {
@@ -87,6 +80,18 @@ class UnenforcedSecurityTest {
         var accepting = with(UnenforcedSecurity.ACCEPTED, "true");
         assertEquals(
                 "", DynamicConfigs.refusal(accepting, Map.of(key, value), true).orElse(""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "metric.reporters, org.example.CruiseControlMetricsReporter, auto.balance.enable",
+        "kafka.metrics.reporters, org.example.StatsD, Read the MBeans",
+        "create.topic.policy.class.name, org.example.Names, switches off create.topic.policy.class.name",
+    })
+    void theStartNamesAPluginThatIsNotLoaded(String key, String value, String words) {
+        var warnings =
+                with(key, value, UnenforcedSecurity.ACCEPTED, "true").warnings().toString();
+        assertTrue(warnings.contains(words), warnings);
     }
 
     @Test

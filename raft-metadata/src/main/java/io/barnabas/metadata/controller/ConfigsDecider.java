@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.PolicyQuestion;
 import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.metadata.controller.limits.RequesterScope;
@@ -84,7 +86,7 @@ final class ConfigsDecider {
         for (var resource : request.resources()) {
             var key = new Resource(resource.resourceType(), resource.resourceName());
             var change = twice.contains(key) ? Change.refused(namedTwice()) : change(image, key, resource.configs());
-            var outcome = outcome(key, change, room, records);
+            var outcome = outcome(key, judged(key, change, scope, config -> true), room, records);
             response.responses()
                     .add(new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse()
                             .resourceType(resource.resourceType())
@@ -110,7 +112,8 @@ final class ConfigsDecider {
         for (var resource : request.resources()) {
             var key = new Resource(resource.resourceType(), resource.resourceName());
             var change = twice.contains(key) ? Change.refused(namedTwice()) : replace(image, key, resource.configs());
-            var outcome = outcome(key, change, room, records);
+            // As in Kafka, a policy does not see the keys that this request removes by leaving them out.
+            var outcome = outcome(key, judged(key, change, scope, config -> config.value() != null), room, records);
             response.responses()
                     .add(new AlterConfigsResponse.AlterConfigsResourceResponse()
                             .resourceType(resource.resourceType())
@@ -119,6 +122,21 @@ final class ConfigsDecider {
                             .errorMessage(outcome.message()));
         }
         return Decision.of(request.validateOnly() ? List.of() : records, response);
+    }
+
+    private static Change judged(
+            Resource resource, Change change, RequesterScope scope, Predicate<ConfigRecord> isShown) {
+        if (change.refusal() != null) {
+            return change;
+        }
+        var changed = new TreeMap<String, String>();
+        for (var record : change.records()) {
+            if (record instanceof ConfigRecord config && isShown.test(config)) {
+                changed.put(config.name(), config.value());
+            }
+        }
+        var refusal = scope.policy().refusal(new PolicyQuestion.OfConfigs(resource.type(), resource.name(), changed));
+        return refusal == null ? change : Change.refused(refusal);
     }
 
     private static Refusal outcome(Resource resource, Change change, SettingsRoom room, List<ApiMessage> records) {

@@ -215,7 +215,7 @@ public final class Controller implements AutoCloseable {
     /** Changes a topic only if the quota accepts the number of partitions that the change concerns. */
     public CompletionStage<CreateTopicsResponse> createTopics(
             CreateTopicsRequest request, IntPredicate quota, RequesterScope scope) {
-        return call(now -> topics.create(now, request, quota, scope));
+        return call(now -> scope.policy().ifComplete(topics.create(now, request, quota, scope)));
     }
 
     public CompletionStage<DeleteTopicsResponse> deleteTopics(DeleteTopicsRequest request) {
@@ -298,12 +298,12 @@ public final class Controller implements AutoCloseable {
 
     public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(
             IncrementalAlterConfigsRequest request, RequesterScope scope) {
-        return call(now -> configs.alter(now, request, scope));
+        return call(now -> scope.policy().ifComplete(configs.alter(now, request, scope)));
     }
 
     /** Handles the legacy request, which replaces all configs of a resource. */
     public CompletionStage<AlterConfigsResponse> alterConfigs(AlterConfigsRequest request, RequesterScope scope) {
-        return call(now -> configs.replace(now, request, scope));
+        return call(now -> scope.policy().ifComplete(configs.replace(now, request, scope)));
     }
 
     public CompletionStage<BrokerRegistrationResponse> registerBroker(BrokerRegistrationRequest request) {

@@ -12,6 +12,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 import io.barnabas.metadata.controller.decision.Decision;
+import io.barnabas.metadata.controller.decision.PolicyAnswers;
+import io.barnabas.metadata.controller.decision.PolicyQuestion;
 import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.metadata.controller.limits.HeapRoom;
@@ -101,7 +103,7 @@ final class TopicsDecider {
         var described = new HashMap<CreatableTopicConfigs, CreatableTopicConfigs>();
         var room = configs.heapRoom(image, scope);
         for (var topic : topics.values()) {
-            var creation = create(image, topic, ids, room, quota);
+            var creation = create(image, topic, ids, room, quota, scope.policy());
             // Each result has dozens of configs, and most are the same for all topics.
             creation.result.configs().replaceAll(config -> described.computeIfAbsent(config, first -> first));
             response.topics().add(creation.result);
@@ -153,6 +155,16 @@ final class TopicsDecider {
     /** Creates one topic. It has no records if it is refused. */
     Creation create(
             MetadataImage image, CreatableTopic topic, Supplier<Uuid> newId, HeapRoom room, IntPredicate quota) {
+        return create(image, topic, newId, room, quota, PolicyAnswers.NO_POLICY);
+    }
+
+    private Creation create(
+            MetadataImage image,
+            CreatableTopic topic,
+            Supplier<Uuid> newId,
+            HeapRoom room,
+            IntPredicate quota,
+            PolicyAnswers policy) {
         var refusal = nameRefusal(image, topic.name());
         if (refusal != null) {
             return refused(topic, refusal);
@@ -182,6 +194,15 @@ final class TopicsDecider {
                 ? place(image, topic, id, partitions)
                 : assign(image, topic, id, partitions);
         if (refusal == null) {
+            refusal = policy.refusal(question(topic, partitions, own));
+        }
+        var ofConfigs = own.isEmpty()
+                ? null
+                : policy.refusal(new PolicyQuestion.OfConfigs(ResourceType.TOPIC.id(), topic.name(), own));
+        if (ofConfigs != null) {
+            return refused(topic, ofConfigs);
+        }
+        if (refusal == null) {
             refusal = room.settings().addConfigs(ResourceType.TOPIC, topic.name(), configChange.records());
         }
         if (refusal == null) {
@@ -198,6 +219,21 @@ final class TopicsDecider {
         records.addAll(configChange.records());
         records.addAll(partitions);
         return new Creation(records, success(image, topic, id, partitions, own));
+    }
+
+    private static PolicyQuestion question(
+            CreatableTopic topic, List<PartitionRecord> partitions, Map<String, String> own) {
+        if (topic.assignments().isEmpty()) {
+            return new PolicyQuestion.OfTopic(
+                    topic.name(),
+                    partitions.size(),
+                    (short) partitions.get(0).replicas().size(),
+                    null,
+                    own);
+        }
+        var assignments = new TreeMap<Integer, List<Integer>>();
+        partitions.forEach(partition -> assignments.put(partition.partitionId(), List.copyOf(partition.replicas())));
+        return new PolicyQuestion.OfTopic(topic.name(), null, null, assignments, own);
     }
 
     /** Like Kafka, reports an existing topic first, then a colliding name, then an invalid name. */

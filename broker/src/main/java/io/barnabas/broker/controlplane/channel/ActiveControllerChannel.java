@@ -192,9 +192,19 @@ public final class ActiveControllerChannel implements ControllerChannel {
             return peers.<ForwardToControllerResponse>send(
                             leader,
                             isOwn ? Lane.CONTROL : Lane.BULK,
+                            connection(),
                             envelope(),
                             isOwn ? OWN_REQUEST_MS : REQUEST_TIMEOUT_MS)
                     .thenApply(this::opened);
+        }
+
+        /** Responses come in order, and a policy that blocks must delay neither heartbeats nor other changes. */
+        private int connection() {
+            return switch (ApiKey.of(request.apiKey()).orElseThrow()) {
+                case CREATE_TOPICS -> 1;
+                case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> 2;
+                default -> 0;
+            };
         }
 
         /** Gives up an attempt when another node has become the leader, because the old leader may never respond. */

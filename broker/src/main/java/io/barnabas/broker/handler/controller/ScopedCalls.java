@@ -31,10 +31,12 @@ public final class ScopedCalls {
     private static final int MAX_REMEMBERED = 1_000;
 
     private final Controller controller;
+    private final ChangePolicies policies;
     /** By principal. */
     private final Map<String, RequesterScope.UserHoldings> holdings = new ConcurrentHashMap<>();
 
-    public ScopedCalls(Controller controller) {
+    public ScopedCalls(Controller controller, ChangePolicies policies) {
+        this.policies = policies;
         this.controller = controller;
     }
 
@@ -43,8 +45,8 @@ public final class ScopedCalls {
                 context,
                 context.allowsOnClusterQuietly(AclOperation.CREATE) ? null : topics(context, AclOperation.CREATE),
                 null);
-        return new MutationCall<CreateTopicsRequest, CreateTopicsResponse>(
-                        (asked, quota) -> controller.createTopics(asked, quota, scope))
+        return new MutationCall<CreateTopicsRequest, CreateTopicsResponse>((asked, quota) ->
+                        policies.judge(context, scope, judged -> controller.createTopics(asked, quota, judged)))
                 .ask(context, request);
     }
 
@@ -57,12 +59,12 @@ public final class ScopedCalls {
     }
 
     public CompletionStage<AlterConfigsResponse> alterConfigs(RequestContext context, AlterConfigsRequest request) {
-        return controller.alterConfigs(request, ofConfigs(context));
+        return policies.judge(context, ofConfigs(context), scope -> controller.alterConfigs(request, scope));
     }
 
     public CompletionStage<IncrementalAlterConfigsResponse> incrementalAlterConfigs(
             RequestContext context, IncrementalAlterConfigsRequest request) {
-        return controller.incrementalAlterConfigs(request, ofConfigs(context));
+        return policies.judge(context, ofConfigs(context), scope -> controller.incrementalAlterConfigs(request, scope));
     }
 
     private RequesterScope ofConfigs(RequestContext context) {

@@ -1,5 +1,6 @@
 package io.barnabas.broker.tool.assess;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -10,15 +11,13 @@ import java.util.stream.Stream;
 import io.barnabas.broker.config.ConfigSynonyms;
 import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.EffectiveKeys;
+import io.barnabas.broker.config.PluginSetting;
 import io.barnabas.broker.tool.assess.AssessmentReport.Section;
 import io.barnabas.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 
 /** Sorts the settings that an operator has made by what becomes of them. A mirror copies none of them. */
 final class BrokerSettings {
     private static final byte DEFAULT_CONFIG = 5;
-    private static final String AUTHORIZER = "authorizer.class.name";
-    private static final Pattern NAMES_CLASSES = Pattern.compile(".*\\.(class|class\\.name|reporters)");
-    private static final Pattern OF_KAFKA = Pattern.compile("(org\\.apache\\.kafka|kafka)\\..*");
     private static final Set<String> MECHANISMS =
             Set.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
     /** Keys that say who a node is, and how it is reached. Every new cluster gets its own. */
@@ -26,8 +25,7 @@ final class BrokerSettings {
             "(zookeeper|controller|ssl|sasl|listener|advertised|inter\\.broker|security|metadata\\.log|admin)\\..*"
                     + "|(broker|node|cluster)\\.id|broker\\.rack|listeners|log\\.dirs?|process\\.roles|port|host\\.name");
 
-    private final Set<String> authorizers = new TreeSet<>();
-    private final Set<String> plugins = new TreeSet<>();
+    private final Set<PluginSetting> plugins = new LinkedHashSet<>();
     private final Set<String> mechanisms = new TreeSet<>();
     private final Set<String> idle = new TreeSet<>();
     private final Set<String> effective = new TreeSet<>();
@@ -47,10 +45,10 @@ final class BrokerSettings {
     /** @param value null if it is a secret */
     private void sort(String name, String value) {
         var key = Objects.requireNonNullElse(ConfigSynonyms.listenerBase(name), name);
-        if (NAMES_CLASSES.matcher(key).matches() && value != null) {
-            items(value)
-                    .filter(type -> !OF_KAFKA.matcher(type).matches())
-                    .forEach(type -> (key.equals(AUTHORIZER) ? authorizers : plugins).add(name + "=" + type));
+        if (PluginSetting.namesClasses(key)) {
+            // Kafka hides the value of a key whose type it does not know.
+            PluginSetting.in(name, Objects.requireNonNullElse(value, "(hidden)"))
+                    .forEach(plugins::add);
         } else if (key.equals("sasl.enabled.mechanisms") && value != null) {
             items(value).filter(mechanism -> !MECHANISMS.contains(mechanism)).forEach(mechanisms::add);
         } else if (key.equals("delegation.token.secret.key") || key.equals("delegation.token.master.key")) {
@@ -77,11 +75,7 @@ final class BrokerSettings {
     }
 
     private void report(AssessmentReport report) {
-        report.add(
-                Section.OBSTACLES,
-                "Barnabas enforces only Kafka's ACLs, and cannot load this authorizer. Express its rules as ACLs",
-                authorizers);
-        report.add(Section.DIFFERENCES, "Barnabas cannot load these plugins", plugins);
+        PluginSurvey.report(plugins, report);
         report.add(Section.DIFFERENCES, "Clients cannot log in to Barnabas with these SASL mechanisms", mechanisms);
         report.add(Section.DIFFERENCES, "These settings of the brokers have no effect in Barnabas", idle);
         report.add(

@@ -183,6 +183,9 @@ class ClusterAssessmentTest {
                 set("authorizer.class.name", "com.example.Roles"),
                 set("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter,com.example.Reporter"),
                 set("sasl.enabled.mechanisms", "PLAIN,VENDOR_IAM"),
+                set("client.quota.callback.class", "com.example.Quotas"),
+                set("listener.name.a.principal.builder.class", "io.confluent.Builder"),
+                set("listener.name.a.plain.sasl.server.callback.handler.class", "com.example.Ldap"),
                 set("vendor.tier", "gold"),
                 set("num.partitions", "12"),
                 set("auto.create.topics.enable", "true"),
@@ -192,10 +195,14 @@ class ClusterAssessmentTest {
                 .name("future.version")
                 .maxVersionLevel((short) 1));
 
-        assertSays("obstacles", "[authorizer.class.name=com.example.Roles]");
+        assertSays(
+                "obstacles",
+                "against full disks, names=[client.quota.callback.class=com.example.Quotas]",
+                "[listener.name.a.principal.builder.class=io.confluent.Builder]");
         assertSays(
                 "differences",
                 "[metric.reporters=com.example.Reporter]",
+                "on one node first, names=[authorizer.class.name=com.example.Roles, listener.name.a.plain.sasl.server.callback.handler.class=com.example.Ldap]",
                 "[VENDOR_IAM]",
                 "[vendor.tier]",
                 "[num.partitions=12]",
