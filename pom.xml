@@ -71,6 +71,7 @@
     <jackson.version>2.22.3</jackson.version>
 
     <!-- Verifies the tokens of OAUTHBEARER, as in Kafka. -->
+    <snakeyaml.version>2.5</snakeyaml.version>
     <jose4j.version>0.9.7</jose4j.version>
     <jazzer.version>0.30.0</jazzer.version>
     <lincheck.version>3.7</lincheck.version>
@@ -262,6 +263,11 @@
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>com.dynatrace.hash4j</groupId>

@@ -25,6 +25,19 @@ config: {}
 # Further variables of the container, as in a pod's specification.
 env: []
 
+# For agents, plugins and log4j files, as in a pod's specification. This runs the Prometheus JMX exporter from an image of yours:
+#   extraVolumes: [{name: agent, emptyDir: {}}]
+#   extraVolumeMounts: [{name: agent, mountPath: /opt/agent, readOnly: true}]
+#   initContainers:
+#     - {name: agent, image: IMAGE, command: [cp, /exporter.jar, /rules.yaml, /to], volumeMounts: [{name: agent, mountPath: /to}]}
+#   extraPorts: [{name: jmx-metrics, containerPort: 9404}]
+#   env: [{name: EXTRA_ARGS, value: "-javaagent:/opt/agent/exporter.jar=9404:/opt/agent/rules.yaml"}]
+# For plugins, name the mounted folder in `config`, as `plugin.path`.
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
+extraPorts: []
+
 storage:
   size: 20Gi
   # If empty, global.storageClass, or else the default storage class.

@@ -55,6 +55,10 @@ spec:
               matchLabels:
                 {{- include "barnabas.selector" . | nindent 16 }}
   {{- end }}
+  {{- with .Values.initContainers }}
+  initContainers:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   containers:
     - name: barnabas
       image: {{ include "barnabas.image" . | quote }}
@@ -90,6 +94,9 @@ spec:
         - {name: controller, containerPort: 9093}
         - {name: broker, containerPort: 9094}
         - {name: admin, containerPort: {{ ternary 9644 9645 (empty .Values.tls.secretName) }}}
+        {{- with .Values.extraPorts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       # /healthz passes while a node recovers its logs or waits for others, so this only waits for the JVM.
       startupProbe:
         exec:
@@ -127,6 +134,9 @@ spec:
         - {name: {{ $secret }}, mountPath: /mnt/{{ $secret }}, readOnly: true}
         {{- end }}
         {{- end }}
+        {{- with .Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumes:
     - name: config
       configMap:
@@ -137,6 +147,9 @@ spec:
         medium: Memory
     - name: tmp
       emptyDir: {}
+    {{- with .Values.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     {{- range $secret := list "tls" "users" }}
     {{- with (get $.Values $secret).secretName }}
     - name: {{ $secret }}

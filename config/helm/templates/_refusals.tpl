@@ -52,6 +52,11 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
+{{- range .Values.extraVolumes -}}
+{{- if has .name (list "data" "config" "generated" "tmp" "tls" "users") -}}
+{{- fail (printf "extraVolumes must not have the name %s, because the chart uses it." .name) -}}
+{{- end -}}
+{{- end -}}
 {{- end }}
 
 {{/* The broker gets keys from both config and env. */}}

@@ -10,6 +10,7 @@
       <includes>
         <include>barnabas</include>
         <include>kafka-*.sh</include>
+        <include>start-variables</include>
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>

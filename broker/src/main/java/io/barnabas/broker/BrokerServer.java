@@ -27,6 +27,7 @@ import io.barnabas.broker.controlplane.publisher.ChangeLogger;
 import io.barnabas.broker.controlplane.publisher.Cordons;
 import io.barnabas.broker.controlplane.publisher.MetadataPublisher;
 import io.barnabas.broker.controlplane.publisher.PartitionReconciler;
+import io.barnabas.broker.controlplane.publisher.StateChangeLog;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.groupview.GroupPages;
 import io.barnabas.broker.history.HistoryAbandonment;
@@ -219,6 +220,7 @@ public final class BrokerServer implements AutoCloseable {
                 lifecycle::apply,
                 diskReporter::apply,
                 new ChangeLogger()::apply,
+                new StateChangeLog(config.nodeId())::apply,
                 new ElectionMetrics(telemetry)::apply,
                 replicas::configureCompaction,
                 change ->

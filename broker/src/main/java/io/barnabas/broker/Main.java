@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class Main {
     private static final String USAGE = "USAGE: barnabas start FILE [--override KEY=VALUE]...";
     private static final String OVERRIDE = "--override";
+    private static final String LOG_FORMAT = "logging.format";
     /** The container image sets this system property. With it, every kind of node formats its empty volumes. */
     private static final String DEFAULT_CLUSTER_ID = "barnabas.default.cluster.id";
 
@@ -70,16 +71,7 @@ public final class Main {
         startLogging();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
                 log().error("Thread {} ended with an unexpected failure", thread.getName(), failure));
-        log().info(
-                        "{} is starting on Java {}, {} {} {}, as user {}, with configuration {}",
-                        Build.read(),
-                        System.getProperty("java.version"),
-                        System.getProperty("os.name"),
-                        System.getProperty("os.version"),
-                        System.getProperty("os.arch"),
-                        System.getProperty("user.name"),
-                        arguments.file);
-        var config = BrokerConfig.load(arguments.file, arguments.overrides);
+        var config = loadConfig(arguments);
         if (config.isSecured()) {
             SecurityWarnings.ofFile(arguments.file).ifPresent(log()::warn);
         }
@@ -93,8 +85,46 @@ public final class Main {
                         "Native libraries are unpacked into {}, because they cannot be loaded from {}",
                         place,
                         System.getProperty("java.io.tmpdir")));
-        return Broker.start(
-                config, Main::halt, stop -> Runtime.getRuntime().addShutdownHook(new Thread(stop, "shutdown")));
+        var broker = Broker.start(config, Main::halt, Main::runAtExit);
+        Logging.queueLines();
+        return broker;
+    }
+
+    /** The format of the log is in the file, and also applies to the first line and to the errors of other keys. */
+    private static BrokerConfig loadConfig(Arguments arguments) {
+        var ignoredOfLog4j = Logging.applyLog4jSettings();
+        Map<String, String> written;
+        try {
+            written = BrokerConfig.read(arguments.file, arguments.overrides);
+            Logging.useFormat(written.getOrDefault(LOG_FORMAT, ""));
+        } finally {
+            log().info(
+                            "{} is starting on Java {}, {} {} {}, as user {}, with configuration {}",
+                            Build.read(),
+                            System.getProperty("java.version"),
+                            System.getProperty("os.name"),
+                            System.getProperty("os.version"),
+                            System.getProperty("os.arch"),
+                            System.getProperty("user.name"),
+                            arguments.file);
+        }
+        if (ignoredOfLog4j.isPresent()) {
+            Logging.warnAtAnyLevel(ignoredOfLog4j.get());
+        }
+        var config = BrokerConfig.of(written);
+        Logging.useFormat(config.text(LOG_FORMAT).orElseThrow());
+        return config;
+    }
+
+    private static void runAtExit(Runnable stop) {
+        Runnable stopAndFlush = () -> {
+            try {
+                stop.run();
+            } finally {
+                Logging.flush();
+            }
+        };
+        Runtime.getRuntime().addShutdownHook(new Thread(stopAndFlush, "shutdown"));
     }
 
     private static void startLogging() {

@@ -55,12 +55,17 @@ public final class BrokerConfig {
      * @throws ConfigException if the file cannot be read or its content cannot be used
      */
     public static BrokerConfig load(Path file, Map<String, String> overrides) {
+        return of(read(file, overrides));
+    }
+
+    /** The values of {@link #load} as they are written, without any check. */
+    public static Map<String, String> read(Path file, Map<String, String> overrides) {
         var values = new HashMap<>(ConfigFile.read(file));
         values.putAll(overrides);
         if (values.isEmpty()) {
             throw new ConfigException("The configuration file " + file + " is empty. " + ConfigChecks.EXAMPLE);
         }
-        return of(values);
+        return values;
     }
 
     /** @throws ConfigException if a value is of the wrong type, out of range or contradicts another */

@@ -167,6 +167,7 @@ public final class EffectiveKeys {
             "log.roll.ms",
             "log.segment.bytes",
             "log.segment.delete.delay.ms",
+            "logging.format",
             "max.connection.creation.rate",
             "max.connections",
             "max.connections.per.ip",

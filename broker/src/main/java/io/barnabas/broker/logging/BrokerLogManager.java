@@ -18,7 +18,8 @@ public final class BrokerLogManager extends LogManager {
 
     @Override
     public void readConfiguration() throws IOException {
-        if (Logging.configuredElsewhere()) {
+        // An agent logs before main has added our handlers, so it needs the JDK's.
+        if (Logging.configuredElsewhere() || !Logging.hasStarted()) {
             super.readConfiguration();
         }
     }

@@ -7,6 +7,8 @@ import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
+import io.barnabas.broker.text.TerminalEscapes;
+
 /**
  * Formats log lines like Kafka's default log4j2 pattern: {@code [2026-01-01 00:00:00,123] INFO message (logger)}, in
  * local time. Computes the date itself, because java.time would add tens of milliseconds to the start.
@@ -14,19 +16,37 @@ import java.util.logging.LogRecord;
 public final class LineFormatter extends Formatter {
 
     private static final int MS_PER_DAY = 86_400_000;
+    private static final char LINE_SEPARATOR = 0x2028;
+    private static final char PARAGRAPH_SEPARATOR = 0x2029;
 
     @Override
     public String format(LogRecord entry) {
         var line = new StringBuilder(128);
         appendTime(line.append('['), entry.getMillis(), TimeZone.getDefault());
         line.append("] ").append(levelName(entry.getLevel())).append(' ');
-        appendVisibly(line, formatMessage(entry));
-        line.append(" (").append(entry.getLoggerName()).append(')').append(System.lineSeparator());
+        appendVisibly(line, formatMessage(entry) + " (" + entry.getLoggerName() + ")");
+        line.append(System.lineSeparator());
         if (entry.getThrown() != null) {
-            var trace = new StringWriter();
-            entry.getThrown().printStackTrace(new PrintWriter(trace, true));
-            line.append(trace);
+            line.append(stackTrace(entry.getThrown()));
         }
+        return line.toString();
+    }
+
+    /** The messages of exceptions may quote a client too, so each stays on its line. */
+    static String stackTrace(Throwable thrown) {
+        var trace = new StringWriter();
+        thrown.printStackTrace(new PrintWriter(trace, true) {
+            @Override
+            public void println(Object line) {
+                println(visible(String.valueOf(line)));
+            }
+        });
+        return trace.toString();
+    }
+
+    static String visible(String text) {
+        var line = new StringBuilder(text.length());
+        appendVisibly(line, text);
         return line.toString();
     }
 
@@ -37,7 +57,7 @@ public final class LineFormatter extends Formatter {
     private static void appendVisibly(StringBuilder line, String message) {
         for (int i = 0; i < message.length(); i++) {
             char c = message.charAt(i);
-            if (Character.isISOControl(c) && c != '\t') {
+            if ((TerminalEscapes.isControl(c) && c != '\t') || c == LINE_SEPARATOR || c == PARAGRAPH_SEPARATOR) {
                 line.append(String.format("\\u%04x", (int) c));
             } else {
                 line.append(c);
@@ -47,6 +67,9 @@ public final class LineFormatter extends Formatter {
 
     static String levelName(Level level) {
         var value = level.intValue();
+        if (value == Level.OFF.intValue()) {
+            return "OFF";
+        }
         if (value >= Level.SEVERE.intValue()) {
             return "ERROR";
         }

@@ -5,15 +5,19 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.logging.ErrorManager;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
-/** Writes each log line immediately and as a whole. Any thread. */
+/** Writes each log line as a whole: immediately during the start, and later through a {@link LineQueue}. Any thread. */
 final class LineHandler extends Handler {
 
+    private static final long FLUSH_TIMEOUT_MS = 2_000;
+
     private final OutputStream out;
+    private LineQueue queue;
 
     LineHandler() {
         this(new FileOutputStream(FileDescriptor.out));
@@ -30,7 +34,37 @@ final class LineHandler extends Handler {
         if (!isLoggable(entry)) {
             return;
         }
-        var line = getFormatter().format(entry).getBytes(Charset.defaultCharset());
+        var line = encode(entry);
+        if (Logging.REQUESTS.equals(entry.getLoggerName()) || Logging.STATE_CHANGES.equals(entry.getLoggerName())) {
+            queue().addBulk(line);
+        } else if (Logging.isQueued()) {
+            queue().add(line);
+        } else {
+            write(line);
+        }
+    }
+
+    private byte[] encode(LogRecord entry) {
+        var json = Logging.json();
+        return json.isPresent()
+                ? json.get().format(entry).getBytes(StandardCharsets.UTF_8)
+                : getFormatter().format(entry).getBytes(Charset.defaultCharset());
+    }
+
+    private synchronized LineQueue queue() {
+        if (queue == null) {
+            queue = new LineQueue(this::write, this::lineAboutDropped);
+        }
+        return queue;
+    }
+
+    private byte[] lineAboutDropped(long lines) {
+        var entry = new LogRecord(Level.WARNING, lines + " lines were dropped, because this log is written too slowly");
+        entry.setLoggerName(LineHandler.class.getName());
+        return encode(entry);
+    }
+
+    private void write(byte[] line) {
         try {
             synchronized (out) {
                 out.write(line);
@@ -41,7 +75,9 @@ final class LineHandler extends Handler {
     }
 
     @Override
-    public void flush() {}
+    public void flush() {
+        queue().awaitWritten(FLUSH_TIMEOUT_MS);
+    }
 
     @Override
     public void close() {}

@@ -3,6 +3,7 @@ package io.barnabas.broker.logging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 import io.barnabas.storage.file.FileFailure;
+import org.slf4j.LoggerFactory;
 import org.slf4j.jul.JULServiceProvider;
 
 /**
@@ -25,12 +27,19 @@ public final class Logging {
     /** Kafka's name for the root logger. */
     public static final String ROOT = "root";
 
-    /** Keeps the loggers whose level we set, because java.util.logging refers to them only weakly. */
-    private static final List<Logger> KEPT = new ArrayList<>();
+    public static final String REQUESTS = "kafka.request.logger";
+    public static final String STATE_CHANGES = "state.change.logger";
+
+    private static final List<LineHandler> HANDLERS = new ArrayList<>();
     /** Keeps the loggers that have a file of their own, by name. */
     private static final Map<String, Logger> COPIED = new TreeMap<>();
     /** The directory of the log files; null if there are none. */
     private static volatile String directory;
+
+    private static volatile boolean hasStarted;
+    private static volatile boolean isQueued;
+    /** Null for Kafka's line format. */
+    private static volatile JsonLineFormatter json;
 
     private Logging() {}
 
@@ -45,6 +54,7 @@ public final class Logging {
      * names a directory. Does nothing if the JVM was given a java.util.logging configuration.
      */
     public static void start() {
+        hasStarted = true;
         setIfAbsent("java.util.logging.manager", BrokerLogManager.class.getName());
         // Without this, SLF4J looks for its provider in every jar.
         setIfAbsent("slf4j.provider", JULServiceProvider.class.getName());
@@ -56,17 +66,88 @@ public final class Logging {
         for (var handler : root.getHandlers()) {
             root.removeHandler(handler);
         }
-        root.addHandler(new LineHandler());
+        attach(root, new LineHandler());
         directory = System.getProperty("kafka.logs.dir");
         if (directory != null) {
             writeFile(root, Path.of(directory, "server.log"));
+            moveToFile(LoggerLevels.setDefault(REQUESTS, Level.WARNING), "kafka-request.log");
+            moveToFile(LoggerLevels.setDefault(STATE_CHANGES, Level.INFO), "state-change.log");
         }
         root.setLevel(Level.INFO);
-        keep("com.alipay.sofa.jraft", Level.WARNING);
-        keep("com.alipay.sofa.jraft.core.NodeImpl", Level.WARNING).setFilter(line -> !isHarmless(line));
-        keep("com.alipay.sofa.jraft.core.Replicator", Level.WARNING).setFilter(line -> !isHarmless(line));
-        keep("com.alipay.sofa.jraft.rpc.RpcRequestProcessor", Level.WARNING).setFilter(line -> !isHarmless(line));
-        keep("io.netty", Level.WARNING);
+        LoggerLevels.setDefault("com.alipay.sofa.jraft", Level.WARNING);
+        LoggerLevels.setDefault("com.alipay.sofa.jraft.core.NodeImpl", Level.WARNING)
+                .setFilter(line -> !isHarmless(line));
+        LoggerLevels.setDefault("com.alipay.sofa.jraft.core.Replicator", Level.WARNING)
+                .setFilter(line -> !isHarmless(line));
+        LoggerLevels.setDefault("com.alipay.sofa.jraft.rpc.RpcRequestProcessor", Level.WARNING)
+                .setFilter(line -> !isHarmless(line));
+        LoggerLevels.setDefault("io.netty", Level.WARNING);
+        // Kafka's root level does not reach the JDK, which logs HTTP headers and SASL tokens at its finer levels.
+        for (var ofJdk : List.of("java", "javax", "jdk", "sun", "com.sun")) {
+            LoggerLevels.setDefault(ofJdk, Level.WARNING);
+        }
+    }
+
+    /** Sets the levels that the settings for Kafka's log4j ask for, and returns a warning about the other settings. */
+    public static Optional<String> applyLog4jSettings() {
+        var settings = new Log4jSettings(System.getProperties(), System.getenv());
+        if (!settings.levels().isEmpty()) {
+            // "start -daemon" and Testcontainers wait for the lines of this logger.
+            LoggerLevels.setDefault("io.barnabas.broker.Broker", Level.INFO);
+            LoggerLevels.choose(settings.levels());
+        }
+        return settings.warning();
+    }
+
+    /** For a warning about the settings that could hide it. */
+    public static void warnAtAnyLevel(String message) {
+        LoggerLevels.setDefault(Logging.class.getName(), Level.WARNING).warning(message);
+    }
+
+    /** @param format the value of {@code logging.format} */
+    public static void useFormat(String format) {
+        json = format.strip().equals("json") ? new JsonLineFormatter() : null;
+    }
+
+    static Optional<JsonLineFormatter> json() {
+        return Optional.ofNullable(json);
+    }
+
+    /**
+     * From now on, a slow output delays no thread for long. A start is faster without the threads that this takes. Call
+     * {@link #flush} before the process ends.
+     */
+    public static void queueLines() {
+        isQueued = true;
+    }
+
+    static boolean isQueued() {
+        return isQueued;
+    }
+
+    static boolean hasStarted() {
+        return hasStarted;
+    }
+
+    /** Waits for the queued lines, but not for an output that has stalled. */
+    public static synchronized void flush() {
+        HANDLERS.forEach(LineHandler::flush);
+    }
+
+    /** {@link #REQUESTS} or {@link #STATE_CHANGES}, which have too many lines to follow the root level. */
+    public static org.slf4j.Logger bulkLogger(String name) {
+        LoggerLevels.setDefault(name, Level.WARNING);
+        return LoggerFactory.getLogger(name);
+    }
+
+    private static synchronized void attach(Logger logger, LineHandler handler) {
+        HANDLERS.add(handler);
+        logger.addHandler(handler);
+    }
+
+    private static void moveToFile(Logger logger, String fileName) {
+        writeFile(logger, Path.of(directory, fileName));
+        logger.setUseParentHandlers(logger.getHandlers().length == 0);
     }
 
     /** JRaft logs some ordinary events as warnings and errors. */
@@ -116,7 +197,7 @@ public final class Logging {
 
     private static void writeFile(Logger logger, Path file) {
         try {
-            logger.addHandler(new LineHandler(new HourlyFile(file, System::currentTimeMillis)));
+            attach(logger, new LineHandler(new HourlyFile(file, System::currentTimeMillis)));
         } catch (IOException e) {
             System.err.println("The log is on standard output only, because " + file + " cannot be written. "
                     + FileFailure.explain(e, file.toAbsolutePath().getParent()) + ".");
@@ -138,19 +219,11 @@ public final class Logging {
 
     /** The effective levels of all known loggers, with log4j's names, by logger name. */
     public static Map<String, String> levels() {
-        var levels = new TreeMap<String, String>();
-        for (var names = LogManager.getLogManager().getLoggerNames(); names.hasMoreElements(); ) {
-            var name = names.nextElement();
-            var logger = LogManager.getLogManager().getLogger(name);
-            if (logger != null) {
-                levels.put(name.isEmpty() ? ROOT : name, LineFormatter.levelName(effective(logger)));
-            }
-        }
-        return levels;
+        return LoggerLevels.effective();
     }
 
     public static boolean exists(String name) {
-        return name.equals(ROOT) || LogManager.getLogManager().getLogger(name) != null;
+        return LoggerLevels.exists(name);
     }
 
     /** The level with this name in log4j; empty if there is none. */
@@ -165,31 +238,8 @@ public final class Logging {
         };
     }
 
-    /** @param level null to use the level of the parent logger; for the root logger, INFO */
+    /** @param level null for the logger's default, which for most is the level of the parent; for the root logger, INFO */
     public static void setLevel(String name, Level level) {
-        if (name.equals(ROOT)) {
-            LogManager.getLogManager().getLogger("").setLevel(level == null ? Level.INFO : level);
-        } else {
-            keep(name, level);
-        }
-    }
-
-    private static synchronized Logger keep(String name, Level level) {
-        var logger = Logger.getLogger(name);
-        logger.setLevel(level);
-        KEPT.removeIf(kept -> kept.getName().equals(name));
-        if (level != null) {
-            KEPT.add(logger);
-        }
-        return logger;
-    }
-
-    private static Level effective(Logger logger) {
-        for (var current = logger; current != null; current = current.getParent()) {
-            if (current.getLevel() != null) {
-                return current.getLevel();
-            }
-        }
-        return Level.INFO;
+        LoggerLevels.choose(Collections.singletonMap(name, level));
     }
 }

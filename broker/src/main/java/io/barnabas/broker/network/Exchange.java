@@ -171,6 +171,16 @@ final class Exchange {
                 message == null ? null : request.handler().alsoCountedAs(message));
     }
 
+    void log(long nowNs, boolean isConnected) {
+        RequestLog.completed(
+                context(),
+                response,
+                nowNs - sinceNs,
+                requestBytes,
+                encoded == null ? 0 : encoded.sizeBytes(),
+                isConnected);
+    }
+
     /** Releases the files of a response that is never sent. */
     void drop() {
         if (response != null) {

@@ -329,6 +329,9 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             return false;
         } finally {
             exchange.release();
+            if (RequestLog.isOn()) {
+                exchange.log(nanoTime.getAsLong(), context.channel().isActive());
+            }
         }
     }
 

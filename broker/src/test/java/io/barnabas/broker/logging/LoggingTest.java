@@ -11,6 +11,7 @@ import java.util.TimeZone;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -42,6 +43,29 @@ class LoggingTest {
         var line = new LineFormatter().format(entry);
         assertEquals(1, line.lines().count(), line);
         assertTrue(line.contains("client \\u000a[2026] ERROR forged\\u001b[31m (some)"), line);
+    }
+
+    @Test
+    void theMessageOfAnExceptionStaysOnItsLine() {
+        var entry = new LogRecord(Level.INFO, "a\u2028[2026] ERROR forged");
+        entry.setThrown(new IllegalStateException("b\n[2026] ERROR forged", new Error("c\r[2026] ERROR forged")));
+        var text = new LineFormatter().format(entry);
+        assertFalse(text.matches("(?s).*\\R\\[2026].*"), text);
+        assertTrue(text.contains("Caused by: java.lang.Error: c\\u000d[2026]"), text);
+    }
+
+    @Test
+    void jsonHasAnEventWithItsExceptionOnOneLine() throws Exception {
+        var entry = new LogRecord(Level.WARNING, "\"a\"\n\u0085\\\u2028");
+        entry.setInstant(Instant.EPOCH);
+        entry.setThrown(new IllegalStateException("why"));
+        var line = new JsonLineFormatter().format(entry);
+        assertTrue(line.matches("\\V+\\R"), line);
+        var fields = JSON.std.mapFrom(line);
+        assertEquals("1970-01-01T00:00:00.000Z", fields.get("@timestamp"));
+        assertEquals("WARN", fields.get("log.level"));
+        assertEquals(entry.getMessage(), fields.get("message"));
+        assertTrue(fields.get("error.stack_trace").toString().contains("\tat io.barnabas"), line);
     }
 
     @Test

@@ -54,6 +54,26 @@ class ChartValuesIT {
     }
 
     @Test
+    void anAgentCanBeMounted(@TempDir Path dir) throws Exception {
+        var values = Files.writeString(dir.resolve("values.yaml"), """
+                extraVolumes: [{name: agent, emptyDir: {}}]
+                extraVolumeMounts: [{name: agent, mountPath: /opt/agent}]
+                initContainers: [{name: copy, image: agents}]
+                extraPorts: [{containerPort: 9404}]
+                env: [{name: KAFKA_JMX_PORT, value: 9101}]
+                """);
+        var pod = Chart.render("--values=" + values, SECURED).podTemplate().path("spec");
+        assertEquals("agents", pod.at("/initContainers/0/image").asText());
+        assertTrue(pod.path("volumes").findValuesAsText("name").containsAll(List.of("agent", "tls")));
+        var broker = pod.at("/containers/0");
+        assertTrue(broker.findValuesAsText("mountPath").containsAll(List.of("/opt/agent", "/mnt/tls")));
+        assertTrue(broker.findValuesAsText("containerPort").containsAll(List.of("9092", "9404")));
+        assertTrue(broker.findValuesAsText("value").contains("9101"));
+        var refused = Chart.template("--set=extraVolumes[0].name=data");
+        assertTrue(refused.text().contains("must not have the name data"), refused::text);
+    }
+
+    @Test
     void configValuesArriveAsTheyWereWritten(@TempDir Path dir) throws Exception {
         var values = Files.writeString(dir.resolve("values.yaml"), """
                 config:

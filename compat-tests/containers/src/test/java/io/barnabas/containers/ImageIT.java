@@ -247,6 +247,33 @@ class ImageIT {
     }
 
     @Test
+    void theSwitchesOfApacheKafkasImageApply() throws Exception {
+        try (var container = container()
+                .withEnv("KAFKA_JMX_PORT", "9101")
+                .withEnv("KAFKA_JMX_HOSTNAME", "localhost")
+                .withEnv("KAFKA_LOG4J_ROOT_LOGLEVEL", "WARN")
+                .withEnv("EXTRA_ARGS", "--add-modules=java.instrument,java.net.http,java.sql,java.xml")
+                .withCopyToContainer(
+                        Transferable.of(
+                                "Configuration: {Loggers: {Logger: {name: kafka.request.logger, level: DEBUG}}}"),
+                        "/mnt/shared/config/log4j2.yaml")) {
+            container.start();
+            assertEquals(
+                    0,
+                    container.execInContainer("nc", "-z", "localhost", "9101").getExitCode());
+            assertFalse(container.getLogs().contains("is starting on Java"), container::getLogs);
+            var logged = container.execInContainer(
+                    "timeout",
+                    "60",
+                    "bash",
+                    "-c",
+                    "kafka-topics.sh --bootstrap-server localhost:9092 --list"
+                            + " && until grep METADATA /opt/kafka/logs/kafka-request.log; do sleep 0.1; done");
+            assertEquals(0, logged.getExitCode(), logged::toString);
+        }
+    }
+
+    @Test
     void theImageIsSmallAndHasAShell() throws Exception {
         var docker = DockerClientFactory.instance().client();
         var size = docker.inspectImageCmd(Images.barnabas().asCanonicalNameString())

@@ -29,6 +29,7 @@ public final class OwnKeys {
             "fast.failover.enable",
             "group.lag.max.series",
             "log.dir.min.free.bytes",
+            "logging.format",
             "metadata.history.abandon",
             "mirror.source.config",
             "super.users",

@@ -122,9 +122,6 @@ class ImageConfigurationTest {
         var ignored = List.of(
                 "KAFKA_VERSION",
                 "KAFKA_JMX_PORT",
-                "KAFKA_JMX_HOSTNAME",
-                "KAFKA_LOG4J_ROOT_LOGLEVEL",
-                "KAFKA_LOG4J_LOGGERS",
                 "KAFKA_TOOLS_LOG4J_LOGLEVEL",
                 "KAFKA_SSL_TRUSTSTORE_FILENAME",
                 "KAFKA_",
@@ -146,6 +143,38 @@ class ImageConfigurationTest {
         var words = List.of(said.split("\\s", -1));
         ignored.forEach(name -> assertTrue(words.contains(name), () -> name + " is not in " + said));
         assertFalse(said.contains("//secret"), said);
+    }
+
+    @Test
+    void theSwitchesForJmxAndLogsAreNoKeysButReachTheScript() throws Exception {
+        var variables = Map.of(
+                "KAFKA_JMX_PORT",
+                "9101",
+                "KAFKA_JMX_HOSTNAME",
+                "localhost",
+                "KAFKA_LOG4J_ROOT_LOGLEVEL",
+                "WARN",
+                "KAFKA_LOG4J_LOGGERS",
+                "kafka=WARN",
+                "KAFKA_OPTS",
+                "-Da=b");
+        assertEquals(read(DOCKER), ours(variables));
+        assertEquals("", said);
+        assertEquals("||", options(Map.of("KAFKA_JMX_PORT", "tcp://127.0.0.1:9101")));
+        var file = Files.createFile(mounted.resolve("log4j2.yaml"));
+        assertEquals("9101|-Djava.rmi.server.hostname=localhost -Da=b|" + file, options(variables));
+    }
+
+    private String options(Map<String, String> variables) throws IOException {
+        var command = new ProcessBuilder(
+                "bash",
+                "-euc",
+                "mounted=$1; . \"$0\"; exec sh -c 'echo \"$JMX_PORT|$KAFKA_OPTS|$LOG4J_CONFIGURATION_FILE\"'",
+                DOCKER.resolve("options").toString(),
+                mounted.toString());
+        command.environment().keySet().retainAll(List.of("PATH"));
+        command.environment().putAll(variables);
+        return TestProcesses.succeed(command).strip();
     }
 
     @Test

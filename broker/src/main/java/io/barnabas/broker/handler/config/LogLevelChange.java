@@ -67,6 +67,6 @@ final class LogLevelChange {
                 ? Logging.levelNamed(item.value()).orElseThrow()
                 : null;
         Logging.setLevel(item.name(), level);
-        LOG.warn("The log level of {} is now {}", item.name(), level == null ? "its parent's" : item.value());
+        LOG.warn("The log level of {} is now {}", item.name(), level == null ? "its default" : item.value());
     }
 }

@@ -285,7 +285,7 @@ class ScriptsIT {
                 "--override",
                 "listeners=PLAINTEXT://127.0.0.1:0");
         assertEquals(1, foreground.code(), foreground::text);
-        assertTrue(foreground.text().contains("KAFKA_LOG4J_OPTS is ignored"), foreground::text);
+        assertTrue(foreground.text().contains("ignored: KAFKA_LOG4J_OPTS"), foreground::text);
         assertTrue(foreground.text().contains("controller.listener.names"), foreground::text);
     }
 

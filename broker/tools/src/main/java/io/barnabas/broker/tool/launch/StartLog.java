@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
+import io.barnabas.broker.logging.JsonLineFormatter;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Follows what a starting broker appends to its output file. */
@@ -54,7 +56,7 @@ public final class StartLog {
             for (byte next : in.readNBytes(BYTES_PER_READ)) {
                 position++;
                 if (next == '\n') {
-                    note(unfinished.toString(UTF_8));
+                    note(JsonLineFormatter.asText(unfinished.toString(UTF_8)));
                     unfinished.reset();
                 } else {
                     unfinished.write(next);
