@@ -9,8 +9,11 @@ import java.util.Set;
 import java.util.SortedMap;
 
 import io.barnabas.broker.admin.ControllerMetrics;
+import io.barnabas.broker.admin.ControllerTimes;
 import io.barnabas.broker.admin.Health;
 import io.barnabas.broker.admin.NodeStatus;
+import io.barnabas.broker.admin.QuorumProgress;
+import io.barnabas.broker.admin.RaftTraffic;
 import io.barnabas.broker.balance.ReplicaMover;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
@@ -55,6 +58,7 @@ import io.barnabas.broker.web.Site;
 import io.barnabas.broker.web.WebPageEntrance;
 import io.barnabas.metadata.MetadataNode;
 import io.barnabas.metadata.controller.CommittedMetadata;
+import io.barnabas.metadata.quorum.RaftTransport;
 import io.barnabas.storage.runtime.Clock;
 import io.barnabas.storage.runtime.DaemonThreads;
 import org.slf4j.Logger;
@@ -135,8 +139,7 @@ final class ControllerServer implements ControlPlane {
         var first = areFixed && transport != null
                 ? new FirstQuorum(config.nodeId(), voters.keySet(), transport, toVoters, timer)
                 : null;
-        node = parts.add(
-                MetadataVoter.create(config, identity.clusterId(), voters, first == null ? transport : first, onFatal));
+        createVoter(identity, voters, first == null ? transport : first, onFatal);
         var cluster = Cluster.withoutReplicas(config.nodeId(), identity.clusterId());
         node.metadata().listen(security::apply);
         node.metadata().listen(cluster::apply);
@@ -186,6 +189,7 @@ final class ControllerServer implements ControlPlane {
         channel = transport == null ? local : active;
         network.serve(handlers, new FailureLog(), telemetry);
         node.start();
+        telemetry.declare(QuorumProgress.of(node, config.nodeId(), Clock.SYSTEM::nanoTime));
         security.started();
         if (first != null) {
             var log = node.quorum().describe();
@@ -213,6 +217,18 @@ final class ControllerServer implements ControlPlane {
             lifecycle.start();
         }
         ControllerMetrics.register(telemetry, config.nodeId(), node.metadata()::image, node.quorum()::describe);
+    }
+
+    private void createVoter(
+            NodeIdentity identity, SortedMap<Integer, HostPort> voters, RaftTransport transport, Runnable onFatal)
+            throws IOException {
+        var traffic = new RaftTraffic();
+        var times = new ControllerTimes(Clock.SYSTEM::nanoTime);
+        node = parts.add(
+                MetadataVoter.create(config, identity.clusterId(), voters, traffic.counting(transport), onFatal));
+        node.controller().reportTo(times);
+        telemetry.declare(traffic);
+        telemetry.declare(times);
     }
 
     private Handler<?>[] ofQuorum(QuorumMember self, PeerRaftTransport transport, String clusterId, WheelTimer timer) {

@@ -128,6 +128,7 @@ final class ReplicasPart {
                         ? 0
                         : partitions.all().size(),
                 environment::newId);
+        context.telemetry().declare(sessions);
         return List.of(
                 new ProduceHandler(
                         partitions,
@@ -184,6 +185,7 @@ final class ReplicasPart {
     }
 
     void registerMetrics() {
+        context.telemetry().declare(replication::listMetrics);
         ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
         LogMetrics.register(context.telemetry(), logs, partitions, compaction);
         PoolGauges.register(context.telemetry(), List.of(logs.producerPool()));

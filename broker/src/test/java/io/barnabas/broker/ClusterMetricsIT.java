@@ -1,10 +1,13 @@
 package io.barnabas.broker;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleBinaryOperator;
+import java.util.stream.DoubleStream;
 
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestCluster;
@@ -15,14 +18,18 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks that the metrics of three nodes add up to the totals of the cluster. */
 class ClusterMetricsIT {
     private static final int NODES = 3;
+    private static final String RAFT = "kafka_server_raft_metrics_";
+    private static final String LAG = "kafka_controller_kafkacontroller_lastappliedrecordlagms";
 
     @TempDir
     Path home;
@@ -65,7 +72,85 @@ class ClusterMetricsIT {
             awaitTotal(0, "kafka_controller_kafkacontroller_offlinepartitionscount ", Math::max);
             awaitTotal(3, "kafka_controller_kafkacontroller_activebrokercount ", Math::max);
             awaitTotal(NODES, "barnabas_build_info{", Double::sum);
+            assertMeasuredFigures(client);
+            assertFiguresOfElections(cluster);
         }
+    }
+
+    private void assertMeasuredFigures(Map<String, Object> client) throws Exception {
+        var remoteTime = "kafka_network_requestmetrics_remotetimems_sum{request=\"Produce\"";
+        // So far, no record had a follower to wait for.
+        awaitTotal(0, remoteTime, Double::sum);
+        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("everywhere", "v")).get();
+        }
+        awaitPositive(
+                pages.urls(NODES),
+                remoteTime,
+                "kafka_network_requestmetrics_localtimems_sum{request=\"Produce\"",
+                "kafka_network_requestmetrics_responsesendtimems_sum{request=\"FetchFollower\"",
+                "kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation=\"Fetch\"",
+                "kafka_server_fetchsessioncache_numincrementalfetchsessions",
+                "kafka_server_replicafetchermanager_minfetchrate",
+                "kafka_server_socket_server_metrics_connection_creation_rate",
+                "kafka_server_socket_server_metrics_connection_close_rate",
+                "kafka_server_raft_channel_metrics_request_total",
+                "kafka_server_raft_channel_metrics_response_total",
+                "kafka_server_raft_channel_metrics_incoming_byte_total",
+                "kafka_server_raft_channel_metrics_outgoing_byte_total",
+                "kafka_controller_controllereventmanager_eventqueuetimems_sum",
+                "kafka_controller_controllereventmanager_eventqueueprocessingtimems_sum");
+        awaitTotal(0, LAG, Double::sum);
+    }
+
+    private void assertFiguresOfElections(TestCluster cluster) throws Exception {
+        var running = new ArrayList<>(pages.urls(NODES));
+        stopActiveController(cluster, running);
+        awaitPositive(
+                running,
+                RAFT + "election_latency_max",
+                RAFT + "election_latency_avg",
+                RAFT + "current_vote",
+                "kafka_controller_kafkacontroller_newactivecontrollerscount");
+        try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            admin.deleteTopics(List.of("alone")).all().get(60, TimeUnit.SECONDS);
+        }
+        awaitPositive(running, RAFT + "append_records_rate", RAFT + "fetch_records_rate", RAFT + "commit_latency_avg");
+        stopActiveController(cluster, running);
+        awaitPositive(running, LAG);
+    }
+
+    private void stopActiveController(TestCluster cluster, List<String> running) {
+        Awaitility.await().atMost(Duration.ofSeconds(120)).pollInSameThread().until(() -> {
+            for (var url : running) {
+                var page = pages.get(url, "/metrics").body();
+                if (values(page, "kafka_controller_kafkacontroller_activecontrollercount ")
+                                .sum()
+                        == 1) {
+                    cluster.stop((int) values(page, RAFT + "current_leader ").sum());
+                    return running.remove(url);
+                }
+            }
+            return false;
+        });
+    }
+
+    /** Waits until each series has been above 0 on one of these nodes. */
+    private void awaitPositive(List<String> urls, String... series) {
+        var missing = new ArrayList<>(List.of(series));
+        Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            for (var url : urls) {
+                var page = pages.get(url, "/metrics").body();
+                missing.removeIf(one -> values(page, one).anyMatch(value -> value > 0));
+            }
+            assertEquals(List.of(), missing);
+        });
+    }
+
+    private static DoubleStream values(String page, String series) {
+        return page.lines()
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))));
     }
 
     /**

@@ -31,6 +31,9 @@ record ConnectionPipeline(
         LoginQueue logins) {
 
     void addTo(Channel channel, Connection connection) {
+        var traffic = counts.ofListener(connection.listenerName());
+        traffic.connected(connection);
+        channel.closeFuture().addListener(closed -> traffic.disconnected(connection));
         var closings = limits.closings();
         var secured = guards.logins().ofListener(connection.listenerName());
         Executor loginThread = secured == null

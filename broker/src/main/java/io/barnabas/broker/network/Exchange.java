@@ -2,11 +2,15 @@ package io.barnabas.broker.network;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 import io.barnabas.broker.network.memory.MessageMemory;
 import io.barnabas.broker.network.memory.StalledRequestException;
+import io.barnabas.broker.request.LocalWorkFuture;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.telemetry.RequestPhase;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -17,7 +21,7 @@ import io.barnabas.protocol.wire.WireWriter;
  * A request and, later, its response. The thread that handles the request fills it in and then hands it to the
  * connection's thread.
  */
-final class Exchange {
+final class Exchange implements RequestPhase.PhaseTimes {
     /** The size of a message that is too small to count, because its connection takes more. */
     private static final int SMALL_BYTES = 4 << 10;
 
@@ -32,6 +36,17 @@ final class Exchange {
     private MessageMemory.Lease lease;
 
     private boolean abandoned;
+
+    // When each phase ended.
+    private long begunNs;
+    private long workedNs;
+    private long completedNs;
+    private long dequeuedNs;
+    private long sentNs;
+    /** Null if the local work ended when the handler returned. */
+    private LocalWorkFuture<?> furtherWork;
+    /** The size of the queue in which it waits; null if there is none. */
+    private LongAdder queueSize;
 
     /** Null if no response is sent. */
     ApiMessage response;
@@ -160,8 +175,59 @@ final class Exchange {
         return isOfUnknownVersion() ? 0 : request.context().apiVersion();
     }
 
+    /** Leaves the count of its last queue, and enters that of another; null for none. */
+    void waitsIn(LongAdder next) {
+        if (queueSize != null) {
+            queueSize.decrement();
+        }
+        if (next != null) {
+            next.increment();
+        }
+        queueSize = next;
+    }
+
+    /** The handler has run between these times. */
+    void handled(long fromNs, long toNs, CompletionStage<?> answer) {
+        begunNs = fromNs;
+        workedNs = toNs;
+        furtherWork = answer instanceof LocalWorkFuture<?> work ? work : null;
+        if (charge != null) {
+            charge.worked(toNs - fromNs);
+        }
+    }
+
+    void completed(long nowNs) {
+        completedNs = nowNs;
+        if (furtherWork != null) {
+            // A worker may have written the records before the handler returned.
+            workedNs += Math.max(0, furtherWork.workEndedNs(nowNs) - workedNs);
+        }
+    }
+
+    void dequeued(long nowNs) {
+        dequeuedNs = nowNs;
+    }
+
+    /** Valid from {@link #count} on. */
+    @Override
+    public long nanosIn(RequestPhase phase) {
+        return switch (phase) {
+            case REQUEST_QUEUE -> begunNs - sinceNs;
+            case LOCAL -> workedNs - begunNs;
+            case REMOTE -> completedNs - workedNs;
+            case RESPONSE_QUEUE -> dequeuedNs - completedNs;
+            case RESPONSE_SEND -> sentNs - dequeuedNs;
+            case THROTTLE ->
+                charge == null || charge.pause() == null
+                        ? 0
+                        : TimeUnit.MILLISECONDS.toNanos(charge.pause().ms());
+        };
+    }
+
     void count(RequestCounts counts, long nowNs) {
+        sentNs = nowNs;
         counts.answered(
+                this,
                 api(),
                 responseVersion(),
                 nowNs - sinceNs,
@@ -190,6 +256,7 @@ final class Exchange {
 
     /** Called when the response was sent or dropped. */
     void release() {
+        waitsIn(null);
         releaseBytes();
         if (lease != null) {
             abandon();

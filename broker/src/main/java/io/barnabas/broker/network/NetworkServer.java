@@ -43,6 +43,7 @@ public final class NetworkServer implements AutoCloseable {
     private final ListenerGuards guards;
     private final AtomicLong connectionIds = new AtomicLong();
     private final List<Channel> listening = new ArrayList<>();
+    private final List<String> listenerNames = new ArrayList<>();
     private volatile ConnectionPipeline pipeline;
     private final ChannelGroup open;
 
@@ -94,6 +95,7 @@ public final class NetworkServer implements AutoCloseable {
                     ListenFailure.explain(LISTENERS, host == null ? "" : host, port, bound.cause()), bound.cause());
         }
         listening.add(bound.channel());
+        listenerNames.add(listenerName);
         return ((InetSocketAddress) bound.channel().localAddress()).getPort();
     }
 
@@ -112,6 +114,8 @@ public final class NetworkServer implements AutoCloseable {
                 failures,
                 new RequestCounts(telemetry),
                 new LoginQueue(requestThreads.ofLogins()));
+        // A listener has its metrics before its first connection.
+        listenerNames.forEach(pipeline.counts()::ofListener);
         listening.forEach(channel -> channel.config().setAutoRead(true));
     }
 

@@ -1,25 +1,43 @@
 package io.barnabas.broker.network;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
+import io.barnabas.broker.telemetry.RequestPhase;
 import io.barnabas.broker.telemetry.RequestTelemetry;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.telemetry.WaitingRequests;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.wire.Message;
 
-/** The counters of each API. The lookup by API key needs no hashing. Any thread. */
+/** The counters of each API and listener. The lookup by API key needs no hashing. Any thread. */
 final class RequestCounts {
     private static final int KEYS = ApiKey.values()[ApiKey.values().length - 1].id() + 1;
 
     private final Telemetry telemetry;
     private final AtomicReferenceArray<RequestTelemetry> byKey = new AtomicReferenceArray<>(KEYS);
+    private final Map<String, ListenerTraffic> listeners = new ConcurrentHashMap<>();
 
     RequestCounts(Telemetry telemetry) {
         this.telemetry = telemetry;
     }
 
+    WaitingRequests waiting() {
+        return telemetry.waitingRequests();
+    }
+
+    ListenerTraffic ofListener(String name) {
+        return listeners.computeIfAbsent(name, key -> {
+            var traffic = new ListenerTraffic(name);
+            telemetry.declare(sink -> ListenerSeries.list(traffic, sink));
+            return traffic;
+        });
+    }
+
     /** @param secondName a name under which the request is counted as well; null if there is none */
     void answered(
+            RequestPhase.PhaseTimes times,
             ApiKey api,
             short version,
             long totalNs,
@@ -28,8 +46,11 @@ final class RequestCounts {
             Message response,
             String secondName) {
         of(api).answered(version, totalNs, requestSizeBytes, responseSizeBytes, response);
+        of(api).took(times);
         if (secondName != null) {
-            telemetry.request(secondName).answered(version, totalNs, requestSizeBytes, responseSizeBytes, response);
+            var second = telemetry.request(secondName);
+            second.took(times);
+            second.answered(version, totalNs, requestSizeBytes, responseSizeBytes, response);
         }
     }
 

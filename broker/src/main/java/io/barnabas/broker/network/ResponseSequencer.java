@@ -42,6 +42,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
 
     private final FailureLog failures;
     private final RequestCounts counts;
+    private final ListenerTraffic traffic;
     private final RequestQueue requests;
     private final Connection connection;
     private final Runnable whenEvicted = this::evict;
@@ -78,6 +79,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             Connection connection) {
         this.failures = failures;
         this.counts = counts;
+        this.traffic = counts.ofListener(connection.listenerName());
         this.quotas = quotas;
         this.requests = requests;
         this.connection = connection;
@@ -128,6 +130,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         var next = new Exchange((Request) message, messages, whenEvicted, nanoTime.getAsLong());
+        traffic.received(next.requestBytes());
         var meter = quotas.clients();
         if (meter != null && throttle == null) {
             throttle = new ConnectionThrottle(
@@ -191,6 +194,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         }
         if (exchange.leavesConnectionThread()) {
             exchange.queued = () -> handle(exchange);
+            exchange.waitsIn(counts.waiting().requestQueue());
             requests.add(connection.principal().text(), exchange.queued);
         } else {
             handle(exchange);
@@ -206,20 +210,22 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     }
 
     private void handle(Exchange exchange) {
-        long beganNs = exchange.charge == null ? 0 : nanoTime.getAsLong();
+        exchange.waitsIn(null);
+        long beganNs = nanoTime.getAsLong();
         CompletionStage<? extends ApiMessage> answer;
         try {
             answer = exchange.handle();
         } catch (RuntimeException | Error e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        if (exchange.charge != null) {
-            exchange.charge.worked(nanoTime.getAsLong() - beganNs);
-        }
+        exchange.handled(beganNs, nanoTime.getAsLong(), answer);
+        exchange.waitsIn(counts.waiting().purgatoryOf(exchange.api()));
         answer.whenComplete((response, failure) -> complete(exchange, response, failure));
     }
 
     private void complete(Exchange exchange, ApiMessage response, Throwable failure) {
+        exchange.completed(nanoTime.getAsLong());
+        exchange.waitsIn(counts.waiting().responseQueue());
         exchange.response = response;
         exchange.failure = CompletableFutures.unwrap(failure);
         if (context.executor().inEventLoop()) {
@@ -306,7 +312,8 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
                 context.close();
                 return false;
             }
-            long beganNs = exchange.charge == null ? 0 : nanoTime.getAsLong();
+            long beganNs = nanoTime.getAsLong();
+            exchange.dequeued(beganNs);
             if (exchange.response != null) {
                 exchange.encode();
                 if (exchange.failure != null) {
@@ -315,6 +322,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
                     return false;
                 }
                 unsent.queued(FrameEncoder.write(context, exchange.encoded));
+                traffic.sent(exchange.encoded.sizeBytes());
             }
             long nowNs = nanoTime.getAsLong();
             exchange.count(counts, nowNs);

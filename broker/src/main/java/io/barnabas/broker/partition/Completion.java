@@ -7,4 +7,7 @@ import io.barnabas.protocol.ErrorCode;
 public interface Completion {
     /** @param error NONE if the append succeeded; any other error means that its outcome is unknown */
     void complete(ErrorCode error);
+
+    /** The leader has written the records, and the append now waits only for the ISR. */
+    default void awaitsFollowers() {}
 }

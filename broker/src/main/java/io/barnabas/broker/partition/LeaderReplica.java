@@ -155,6 +155,7 @@ final class LeaderReplica {
             commit(end, newBytes, newBytes);
         } else {
             followers.appendedUpTo(end);
+            uncommitted.awaitFollowers();
             commit(committedOffset(followers), newBytes, Waiters.ANY_NUMBER);
         }
     }

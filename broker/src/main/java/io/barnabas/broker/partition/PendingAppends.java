@@ -12,6 +12,8 @@ final class PendingAppends {
 
     private final Partition partition;
     private final ArrayDeque<Append> appends = new ArrayDeque<>(0);
+    /** How many of the last appends have come since {@link #awaitFollowers}. */
+    private int fresh;
 
     PendingAppends(Partition partition) {
         this.partition = partition;
@@ -25,7 +27,20 @@ final class PendingAppends {
             appends.addFirst(append);
         } else {
             appends.add(append);
+            fresh = Math.min(fresh + 1, appends.size());
         }
+    }
+
+    /** Tells the new appends that the leader has written them. */
+    void awaitFollowers() {
+        if (fresh == 1 && !appends.isEmpty()) {
+            appends.peekLast().done.awaitsFollowers();
+        } else if (fresh > 1) {
+            for (var newest = appends.descendingIterator(); fresh > 0 && newest.hasNext(); fresh--) {
+                newest.next().done.awaitsFollowers();
+            }
+        }
+        fresh = 0;
     }
 
     /** Completes the appends whose records are all below this offset. */

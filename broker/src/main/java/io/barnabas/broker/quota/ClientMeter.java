@@ -35,6 +35,7 @@ public final class ClientMeter implements ClientQuotas {
             pots.put(type, new QuotaUsages(type, type == QuotaType.MUTATION ? ofMutations : windows, nowMs));
         }
         report = new ThrottleReport(telemetry, paused::size, nowMs);
+        pots.values().forEach(ofType -> telemetry.declare(ofType::listMetrics));
     }
 
     /** Applies these quotas from now on, and returns whether any of them is for users or client ids. */

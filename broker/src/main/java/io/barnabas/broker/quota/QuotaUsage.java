@@ -2,6 +2,8 @@ package io.barnabas.broker.quota;
 
 import java.util.function.LongSupplier;
 
+import io.barnabas.broker.telemetry.RecentDurations;
+
 /** What the clients that share a quota have used of it. Every limit is per second. Any thread. */
 final class QuotaUsage {
     private final LongSupplier nowMs;
@@ -10,6 +12,8 @@ final class QuotaUsage {
     private long pausedUntilMs;
     /** The limit that led to the pause. */
     private double pausedAtLimit;
+    /** Null until the first pause. */
+    private RecentDurations pauses;
 
     /** @param nowMs a time that only moves forward */
     QuotaUsage(QuotaWindows windows, LongSupplier nowMs) {
@@ -45,6 +49,7 @@ final class QuotaUsage {
     synchronized long take(int tokens, double limit) {
         long now = nowMs.getAsLong();
         bucket.take(tokens, limit, now);
+        rate.add(tokens, now);
         return bucket.debtMs(limit, now);
     }
 
@@ -53,6 +58,7 @@ final class QuotaUsage {
         long now = nowMs.getAsLong();
         long debtMs = bucket.debtMs(limit, now);
         if (debtMs == 0) {
+            rate.add(tokens, now);
             bucket.take(tokens, limit, now);
         }
         return debtMs;
@@ -60,10 +66,23 @@ final class QuotaUsage {
 
     /** Remembers that one of the clients must pause from now on. */
     synchronized void paused(long ms, double limit) {
+        if (pauses == null) {
+            pauses = new RecentDurations(nowMs);
+        }
+        pauses.record((double) ms);
         if (ms > pauseLeftMs(limit)) {
             pausedUntilMs = nowMs.getAsLong() + ms;
             pausedAtLimit = limit;
         }
+    }
+
+    synchronized double perSecond() {
+        return rate.perSecond(nowMs.getAsLong());
+    }
+
+    /** NaN without a recent pause, as in Kafka. */
+    synchronized double meanPauseMs() {
+        return pauses == null ? Double.NaN : pauses.meanMs();
     }
 
     /** What is left of the longest pause; 0 if the limit has been raised since. */

@@ -1,15 +1,19 @@
 package io.barnabas.broker.quota;
 
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.quota.QuotaRules.Rule;
+import io.barnabas.broker.telemetry.MetricSink;
 import io.barnabas.metadata.image.QuotaEntity;
 
 /** The rules and the pots of one type of quota. Any thread. */
 final class QuotaUsages {
     private static final int MAX_NAME_CHARS = 100;
+    /** So many pots have metrics. Those of invented client ids get what the others leave. */
+    static final int MAX_LISTED = 1_000;
 
     private final QuotaType type;
     private final QuotaWindows windows;
@@ -56,6 +60,15 @@ final class QuotaUsages {
 
     boolean hasRules() {
         return !rules.isEmpty();
+    }
+
+    void listMetrics(MetricSink sink) {
+        var listed = new ArrayList<>(ofKnown.latest(MAX_LISTED));
+        listed.addAll(ofInvented.latest(MAX_LISTED - listed.size()));
+        var series = QuotaSeries.of(type);
+        for (var pot : listed) {
+            series.list(pot.getKey().user(), pot.getKey().clientId(), pot.getValue(), sink);
+        }
     }
 
     int size() {

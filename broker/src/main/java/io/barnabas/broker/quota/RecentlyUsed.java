@@ -1,6 +1,8 @@
 package io.barnabas.broker.quota;
 
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.pool.PoolSizes;
@@ -21,6 +23,14 @@ final class RecentlyUsed<K, V> {
             values.put(key, value);
         }
         return value;
+    }
+
+    /** At most so many entries, those that were used last. This does not count as a use. */
+    synchronized List<Map.Entry<K, V>> latest(int most) {
+        return values.entrySet().stream()
+                .skip(Math.max(0, values.size() - most))
+                .map(Map.Entry::copyOf)
+                .toList();
     }
 
     synchronized int size() {

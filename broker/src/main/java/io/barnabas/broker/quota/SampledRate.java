@@ -25,19 +25,26 @@ final class SampledRate {
 
     /** How long nothing may be added for the rate to fall to the limit, which is per second; 0 if it is not above. */
     long excessMs(double limit, long nowMs) {
+        double rate = perSecond(nowMs);
+        return rate > limit ? Math.round((rate - limit) / limit * spanMs(nowMs)) : 0;
+    }
+
+    double perSecond(long nowMs) {
         forgetOld(nowMs);
         double sum = 0;
         for (var sample : samples) {
             sum += sample.sum;
         }
+        return sum / (spanMs(nowMs) / 1_000.0);
+    }
+
+    private long spanMs(long nowMs) {
         long elapsedMs = samples.isEmpty() ? 0 : nowMs - samples.peekFirst().startMs;
-        long spanMs = Math.max(
+        return Math.max(
                 1,
                 elapsedMs >= windows.completedMs()
                         ? elapsedMs
                         : windows.completedMs() + elapsedMs % windows.lengthMs());
-        double rate = sum / (spanMs / 1_000.0);
-        return rate > limit ? Math.round((rate - limit) / limit * spanMs) : 0;
     }
 
     private void forgetOld(long nowMs) {

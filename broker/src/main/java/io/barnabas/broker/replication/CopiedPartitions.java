@@ -61,6 +61,10 @@ final class CopiedPartitions {
         return known != null && known.partition == partition && known.leaderEpoch == leaderEpoch;
     }
 
+    int size() {
+        return copies.size();
+    }
+
     long maxLag() {
         return copies.values().stream().mapToLong(FollowedPartition::lag).max().orElse(0);
     }

@@ -1,12 +1,14 @@
 package io.barnabas.broker.replication;
 
 import java.util.ArrayList;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.peer.Lane;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.telemetry.Rate;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.PartitionId;
@@ -61,6 +63,8 @@ final class ReplicaFetcher {
 
     private boolean endingWait;
     private int failures;
+    private long responses;
+    private final Rate responseRate;
     /** The timer that sends the next request after a failure; null if there was no failure. */
     private Timer.Deadline retry;
     /**
@@ -81,6 +85,7 @@ final class ReplicaFetcher {
             Timer timer,
             Clock clock) {
         this.leaderId = leaderId;
+        this.responseRate = new Rate(clock.nanoTime());
         this.number = number;
         this.peers = peers;
         this.settings = settings;
@@ -139,6 +144,12 @@ final class ReplicaFetcher {
     /** See {@link ReplicaFetchers#maxLag}. */
     synchronized long maxLag() {
         return partitions.maxLag();
+    }
+
+    /** Successful fetches per second; empty if it has nothing to copy. */
+    synchronized OptionalDouble fetchRate(long nowNanos) {
+        double rate = responseRate.of(responses, nowNanos);
+        return partitions.size() == 0 ? OptionalDouble.empty() : OptionalDouble.of(rate);
     }
 
     /** Sends no more requests. */
@@ -274,6 +285,7 @@ final class ReplicaFetcher {
         var parts = new ArrayList<Runnable>();
         synchronized (this) {
             session.answered(response);
+            responses++;
             if (failures > 0) {
                 LOG.info("Replication from broker {} continues", leaderId);
             }

@@ -20,6 +20,8 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.partition.Replication;
 import io.barnabas.broker.peer.Peers;
+import io.barnabas.broker.telemetry.BeanType;
+import io.barnabas.broker.telemetry.MetricSink;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.TopicIdPartition;
@@ -100,6 +102,23 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
                 .flatMap(List::stream)
                 .mapToLong(ReplicaFetcher::maxLag)
                 .max()
+                .orElse(0);
+    }
+
+    public void listMetrics(MetricSink sink) {
+        var bean = BeanType.REPLICA_FETCHERS;
+        sink.add(
+                bean.gauge("MinFetchRate", Double.class, "Fetches per second of the slowest fetcher"),
+                this::minFetchRate,
+                "Replica");
+        sink.add(bean.intGauge("DeadThreadCount", "Always 0: fetchers have no threads"), () -> 0, "Replica");
+    }
+
+    private synchronized double minFetchRate() {
+        return fetchers.values().stream()
+                .flatMap(List::stream)
+                .flatMapToDouble(fetcher -> fetcher.fetchRate(clock.nanoTime()).stream())
+                .min()
                 .orElse(0);
     }
 

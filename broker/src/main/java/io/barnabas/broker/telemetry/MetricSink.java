@@ -12,6 +12,12 @@ public interface MetricSink {
     /** @param value for a meter or a rate, the count so far; for a histogram, the number of values, which are all 0 */
     void add(KafkaMetric metric, DoubleSupplier value, String... tagValues);
 
+    /** Adds the attributes STEM-total and STEM-rate of one growing count. */
+    default void totalAndRate(BeanType bean, String stem, String help, DoubleSupplier count, String... tagValues) {
+        add(bean.total(stem + "-total", help), count, tagValues);
+        add(bean.rate(stem + "-rate", help + " per second"), count, tagValues);
+    }
+
     void histogram(KafkaMetric metric, TimeHistogram values, String... tagValues);
 
     /** Only MBeans have texts. */

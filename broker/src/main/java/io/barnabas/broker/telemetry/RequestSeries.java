@@ -1,5 +1,7 @@
 package io.barnabas.broker.telemetry;
 
+import java.util.Set;
+
 import io.barnabas.protocol.ErrorCode;
 
 /** Declares Kafka's RequestMetrics. An API has series from its first request on, which keeps a scrape short. */
@@ -12,6 +14,11 @@ final class RequestSeries {
     private static final KafkaMetric TOTAL_TIME = BEAN.histogram(
             "TotalTimeMs",
             "Milliseconds from reading a request's last byte until its response is passed to the socket");
+    private static final KafkaMetric SIZES =
+            BEAN.sizeHistogram("RequestBytes", "Sizes of requests").onlyInJmx();
+    private static final KafkaMetric CONVERSION_TIME = BEAN.histogram(
+                    "MessageConversionsTimeMs", "Always 0: records are never converted")
+            .onlyInJmx();
 
     private RequestSeries() {}
 
@@ -28,5 +35,12 @@ final class RequestSeries {
                     ErrorCode.of(code.shortValue()).name());
         }
         sink.histogram(TOTAL_TIME, request.total(), api);
+        sink.histogram(SIZES, request.requestSizes(), api);
+        for (var phase : RequestPhase.values()) {
+            sink.histogram(phase.metricOf(BEAN), request.timesOf(phase), api);
+        }
+        if (Set.of("Produce", "Fetch").contains(api)) {
+            sink.add(CONVERSION_TIME, request.total()::count, api);
+        }
     }
 }

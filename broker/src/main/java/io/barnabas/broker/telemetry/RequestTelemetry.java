@@ -9,14 +9,15 @@ import java.util.function.IntConsumer;
 import io.barnabas.protocol.wire.Message;
 
 /**
- * Counters of one API (kafka.network:type=RequestMetrics): requests by version, errors by code, bytes, total time. Any
- * thread, lock-free; counting one request is five uncontended additions.
+ * Counters of one API (kafka.network:type=RequestMetrics): requests by version, errors by code, bytes, times. Any
+ * thread; counting takes no lock and allocates nothing.
  */
 public final class RequestTelemetry {
 
     private static final int VERSIONS = 64;
     private static final int LOWEST_ERROR = -1;
     private static final int ERRORS = 160;
+    private static final RequestPhase[] PHASES = RequestPhase.values();
 
     private final String api;
     private final AtomicReferenceArray<LongAdder> byVersion = new AtomicReferenceArray<>(VERSIONS);
@@ -24,11 +25,16 @@ public final class RequestTelemetry {
     private final LongAdder requestBytes = new LongAdder();
     private final LongAdder responseBytes = new LongAdder();
     private final TimeHistogram total = new TimeHistogram();
+    private final TimeHistogram requestSizes = new TimeHistogram();
+    private final TimeHistogram[] phases = new TimeHistogram[PHASES.length];
     /** Created only once, because it is used for every response. */
     private final IntConsumer errors = this::error;
 
     RequestTelemetry(String api) {
         this.api = api;
+        for (int i = 0; i < phases.length; i++) {
+            phases[i] = new TimeHistogram();
+        }
     }
 
     /**
@@ -44,7 +50,15 @@ public final class RequestTelemetry {
         adder(byVersion, Math.min(Math.max(version, 0), VERSIONS - 1)).increment();
         total.record(totalNs);
         requestBytes.add(requestSizeBytes);
+        requestSizes.recordSize(requestSizeBytes);
         responseBytes.add(responseSizeBytes);
+    }
+
+    /** Counts the phases of a request that was {@link #answered}. */
+    public void took(RequestPhase.PhaseTimes times) {
+        for (var phase : PHASES) {
+            timesOf(phase).record(times.nanosIn(phase));
+        }
     }
 
     /** Counts one error code of a response. Kafka counts every code, including 0 for no error. */
@@ -59,6 +73,14 @@ public final class RequestTelemetry {
 
     TimeHistogram total() {
         return total;
+    }
+
+    TimeHistogram timesOf(RequestPhase phase) {
+        return phases[phase.ordinal()];
+    }
+
+    TimeHistogram requestSizes() {
+        return requestSizes;
     }
 
     long requestSizeBytes() {

@@ -41,8 +41,10 @@ public final class Telemetry {
     private final Lock collecting = new ReentrantLock();
     private final Map<MetricSeries, LongAdder> declaredCounters = new ConcurrentHashMap<>();
     private final List<MetricSource> declared = new CopyOnWriteArrayList<>();
+    private final WaitingRequests waitingRequests = new WaitingRequests();
 
     public Telemetry() {
+        declare(waitingRequests);
         declare(sink -> requests().forEach(request -> RequestSeries.list(request, sink)));
         declare(new TopicSeries(this));
     }
@@ -68,6 +70,10 @@ public final class Telemetry {
     public RequestTelemetry request(String apiName) {
         var known = requests.get(apiName);
         return known != null ? known : requests.computeIfAbsent(apiName, RequestTelemetry::new);
+    }
+
+    public WaitingRequests waitingRequests() {
+        return waitingRequests;
     }
 
     public TopicTelemetry topic(String topic) {

@@ -1,5 +1,7 @@
 package io.barnabas.broker.telemetry;
 
+import java.util.List;
+
 import io.barnabas.broker.telemetry.TopicTelemetry.Count;
 
 /** Lists the BrokerTopicMetrics of each topic, and their totals, which include deleted topics. */
@@ -7,6 +9,12 @@ record TopicSeries(Telemetry telemetry) implements MetricSource {
 
     @Override
     public void list(MetricSink sink) {
+        for (var name : List.of("ProduceMessageConversionsPerSec", "FetchMessageConversionsPerSec")) {
+            sink.add(
+                    BeanType.server("BrokerTopicMetrics")
+                            .meter(name, "requests", "Always 0: records are never converted"),
+                    () -> 0);
+        }
         var topics = telemetry.topics();
         for (var count : Count.values()) {
             sink.add(count.metric(), () -> telemetry.totalOfTopics(count), "");

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -45,6 +46,9 @@ final class QuotaListeners implements AutoCloseable {
 
     final HandRunQuotas node;
     final ConnectionLimits limits;
+    /** Runs the ListGroups requests of later connections, which count as costly. */
+    Executor requestThreads = Runnable::run;
+
     private final List<Handler<?>> handlers = new ArrayList<>();
     private final List<EmbeddedChannel> channels = new ArrayList<>();
 
@@ -86,7 +90,7 @@ final class QuotaListeners implements AutoCloseable {
                         NetworkSettings.DEFAULTS,
                         listener.equals("CONTROLLER") ? limits.ofController() : limits,
                         new ListenerGuards(NodeTls.NONE, SaslListeners.NONE, node.quotas),
-                        new RequestQueue(Runnable::run),
+                        new RequestQueue(requestThreads),
                         registry,
                         new FailureLog(),
                         new RequestCounts(node.telemetry),
@@ -174,7 +178,7 @@ final class QuotaListeners implements AutoCloseable {
         public Declaration declaration() {
             return new Declaration(
                     Access.FOR_ALL,
-                    Cost.PER_BYTE,
+                    api == ApiKey.LIST_GROUPS ? Cost.HIGH : Cost.PER_BYTE,
                     api == ApiKey.PRODUCE ? Ordering.OVERLAPPING : Ordering.ONE_AT_A_TIME);
         }
 

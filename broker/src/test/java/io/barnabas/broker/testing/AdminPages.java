@@ -70,12 +70,13 @@ public final class AdminPages implements AutoCloseable {
         return urls.get(urls.size() - 1);
     }
 
-    private HttpResponse<String> get(String url, String path) throws IOException, InterruptedException {
+    public HttpResponse<String> get(String url, String path) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create(url + path)).build();
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
-    private List<String> urls(int atLeast) throws InterruptedException {
+    /** The URLs of all endpoints that were opened. Waits until there are so many. */
+    public List<String> urls(int atLeast) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_S);
         while (true) {
             var urls = log.lines().stream()

@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataException;
@@ -14,11 +15,17 @@ import io.barnabas.metadata.image.MetadataImage;
 public final class CommittedMetadata {
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private final RecentBatches recent = new RecentBatches();
+    private final LongAdder appliedRecords = new LongAdder();
     /** Guarded by this object. */
     private final List<MetadataListener> listeners = new ArrayList<>();
 
     public MetadataImage image() {
         return image;
+    }
+
+    /** How many records were applied since the start, without those of snapshots. */
+    public long appliedRecords() {
+        return appliedRecords.sum();
     }
 
     /** The newest committed batches, for nodes without a vote. A batch is added before the listeners are called. */
@@ -45,7 +52,9 @@ public final class CommittedMetadata {
         if (index <= image.index()) {
             return;
         }
-        var change = MetadataChange.of(image, RecordBatchCodec.decode(recordBatch), index);
+        var records = RecordBatchCodec.decode(recordBatch);
+        var change = MetadataChange.of(image, records, index);
+        appliedRecords.add(records.size());
         recent.add(index, recordBatch);
         publish(change);
     }

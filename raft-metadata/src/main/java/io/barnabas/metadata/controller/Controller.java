@@ -112,6 +112,7 @@ public final class Controller implements AutoCloseable {
 
     private final ControllerQueue queue = new ControllerQueue();
     private final Thread thread = new Thread(this::run, "controller");
+    private volatile ControllerObserver observer = ControllerObserver.NONE;
 
     // Only the thread "controller" uses the fields below.
     private boolean running = true;
@@ -415,6 +416,11 @@ public final class Controller implements AutoCloseable {
         queue.addTask(() -> sessions.watch(processes));
     }
 
+    /** Call this before {@link #start}. */
+    public void reportTo(ControllerObserver newObserver) {
+        observer = newObserver;
+    }
+
     /** Call this when {@link BrokerProcesses} has observed the end of a process. Thread-safe. */
     public void processEnded() {
         queue.addTask(() -> nextFencingMs = clockMs.getAsLong());
@@ -463,7 +469,14 @@ public final class Controller implements AutoCloseable {
 
     private <R> CompletionStage<R> enqueue(Consumer<CompletableFuture<R>> call) {
         var stage = new CompletableFuture<R>();
-        if (!queue.offerCall(() -> call.accept(stage), clockMs.getAsLong())) {
+        long arrivedNanos = observer.nanoTime();
+        Runnable timed = () -> {
+            long beganNanos = observer.nanoTime();
+            call.accept(stage);
+            observer.decided(arrivedNanos, beganNanos);
+        };
+        if (!queue.offerCall(timed, clockMs.getAsLong())) {
+            observer.refused();
             stage.completeExceptionally(new ControllerException(
                     ErrorCode.REQUEST_TIMED_OUT,
                     ControllerQueue.MAX_WAITING_CALLS + " requests are waiting for the controller already."));
@@ -486,6 +499,7 @@ public final class Controller implements AutoCloseable {
 
     /** Continues with the committed metadata. If this thread ended, the metadata could not change any more. */
     private void beginAgain(Throwable failure) {
+        observer.failed();
         LOG.error("The controller failed unexpectedly, and begins again with the committed metadata", failure);
         forget("the controller failed unexpectedly: " + failure);
         probeMs = clockMs.getAsLong() + PAUSE_AFTER_FAILURE_MS;
@@ -569,6 +583,7 @@ public final class Controller implements AutoCloseable {
             decision = decider.apply(image);
             uncommitted.add(decision);
         } catch (RuntimeException e) {
+            observer.failed();
             LOG.error("A request to the controller failed unexpectedly; it changed nothing", e);
             stage.completeExceptionally(new ControllerException(ErrorCode.UNKNOWN_SERVER_ERROR, e.toString()));
             return;
@@ -638,9 +653,13 @@ public final class Controller implements AutoCloseable {
     }
 
     private void send(UncommittedDecisions.Batch batch) {
+        long proposedNanos = observer.nanoTime();
         proposals
                 .propose(RecordBatchCodec.encode(inOwnEra(batch.records())), term)
                 .whenComplete((index, failure) -> queue.addTask(() -> {
+                    if (failure == null) {
+                        observer.committed(proposedNanos);
+                    }
                     if (uncommitted.isInFlight(batch)) {
                         outcome(index, failure);
                     }

@@ -528,6 +528,16 @@ public final class JRaftQuorum implements Quorum {
     }
 
     @Override
+    public int votedFor() {
+        return NodeNames.idOf(storage.vote().getVotedFor());
+    }
+
+    @Override
+    public long applyingMs() {
+        return fold.applyingMs();
+    }
+
+    @Override
     public VoterRoll roll() {
         var state = describe();
         var voters = state.voters().isEmpty() || logged.all().isEmpty() ? state.voters() : logged.all();

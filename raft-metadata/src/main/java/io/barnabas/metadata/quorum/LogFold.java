@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.alipay.sofa.jraft.Closure;
@@ -44,6 +46,7 @@ final class LogFold implements StateMachine {
     private volatile long committedIndex;
     private volatile long leadingTerm = -1;
     private volatile List<Integer> voters = List.of();
+    private volatile OptionalLong applyingSinceNanos = OptionalLong.empty();
     private boolean ended;
     private volatile Throwable failure;
 
@@ -102,6 +105,12 @@ final class LogFold implements StateMachine {
     /** The last term in which this node led and had applied everything that was committed before; -1 if none. */
     long leadingTerm() {
         return leadingTerm;
+    }
+
+    /** See {@link Quorum#applyingMs}. */
+    long applyingMs() {
+        var since = applyingSinceNanos;
+        return since.isEmpty() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since.getAsLong());
     }
 
     /** The voters, in ascending order. */
@@ -170,6 +179,7 @@ final class LogFold implements StateMachine {
 
     @Override
     public void onApply(com.alipay.sofa.jraft.Iterator entries) {
+        applyingSinceNanos = OptionalLong.of(System.nanoTime());
         long bytes = 0;
         while (entries.hasNext()) {
             var data = entries.getData().duplicate();
@@ -188,6 +198,7 @@ final class LogFold implements StateMachine {
             bytes += batch.length;
             entries.next();
         }
+        applyingSinceNanos = OptionalLong.empty();
         schedule.applied(bytes);
         onBatches.run();
     }

@@ -28,6 +28,16 @@ public interface Quorum extends AutoCloseable {
     /** The state of the quorum as this node knows it. Sends no requests. */
     QuorumState describe();
 
+    /** The node for which this one has voted in the current term; -1 if there is none. */
+    default int votedFor() {
+        return -1;
+    }
+
+    /** For how long the listener has been busy with the batches that were committed together; 0 if it is done. */
+    default long applyingMs() {
+        return 0;
+    }
+
     /** Whose votes an election needs. Sends no requests, but may read from the disk. */
     default VoterRoll roll() {
         var state = describe();

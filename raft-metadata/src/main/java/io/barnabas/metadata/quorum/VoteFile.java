@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the current term and the node that this node voted for in it; a node that lost its vote could vote twice. The
  * file {@code vote} holds "BARNVOT1", the CRC-32C of the rest (int32), the term (int64) and the name of the node voted
- * for (UTF-8, may be empty). It is replaced atomically. JRaft calls this under its own lock; {@link #term} may be read
+ * for (UTF-8, may be empty). It is replaced atomically. JRaft calls this under its own lock; the term and the vote may be read
  * on any thread.
  */
 final class VoteFile implements RaftMetaStorage {
@@ -34,7 +34,7 @@ final class VoteFile implements RaftMetaStorage {
     private final MetadataSpace space;
     private NodeImpl node;
     private volatile long term;
-    private PeerId votedFor = PeerId.emptyPeer();
+    private volatile PeerId votedFor = PeerId.emptyPeer();
 
     VoteFile(Path directory, MetadataSpace space) {
         this.file = directory.resolve(NAME);

@@ -362,10 +362,18 @@ class ControllerTest {
 
     @Test
     void aBugFailsOneCallOnly() throws Exception {
+        var failures = new AtomicLong();
+        controller.reportTo(new ControllerObserver() {
+            @Override
+            public void failed() {
+                failures.incrementAndGet();
+            }
+        });
         lead();
         log.commitAtOnce();
 
         assertEquals(ErrorCode.UNKNOWN_SERVER_ERROR, failure(controller.createTopics(null)));
+        assertEquals(1, failures.get());
         assertEquals(ErrorCode.NONE, error(controller.createTopics(topics("a"))));
     }
 

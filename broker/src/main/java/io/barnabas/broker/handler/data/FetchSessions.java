@@ -5,11 +5,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 import io.barnabas.broker.pool.EvictingPool;
 import io.barnabas.broker.pool.PoolSizes;
+import io.barnabas.broker.telemetry.BeanType;
+import io.barnabas.broker.telemetry.MetricSink;
+import io.barnabas.broker.telemetry.MetricSource;
 import io.barnabas.protocol.Uuid;
 
 /**
@@ -22,7 +26,7 @@ import io.barnabas.protocol.Uuid;
  * both limits, as long as it names no more partitions than it can copy from here. A client with
  * CLUSTER_ACTION can pretend to be a follower, but gains no more than that.
  */
-public final class FetchSessions {
+public final class FetchSessions implements MetricSource {
     static final int NONE = 0;
     private static final long EVICTABLE_AFTER_MS = 120_000;
     /** Approximate heap size of a partition in a session. */
@@ -43,6 +47,8 @@ public final class FetchSessions {
     private final EvictingPool<Integer> partitionHolders = new EvictingPool<>(Long.MAX_VALUE);
     /** The number of partitions in all sessions, without those that followers can copy. */
     private long partitions;
+
+    private final LongAdder evictions = new LongAdder();
 
     /**
      * @param maxSessions 0 or more; with 0 there are no sessions, which the protocol allows
@@ -77,6 +83,11 @@ public final class FetchSessions {
         }
     }
 
+    private FetchSession evict(int id) {
+        evictions.increment();
+        return take(id);
+    }
+
     private FetchSession take(int id) {
         var removed = byUse.remove(id);
         if (removed != null) {
@@ -100,6 +111,25 @@ public final class FetchSessions {
         }
         partitions += more;
         return more <= 0 || partitions <= maxPartitions;
+    }
+
+    @Override
+    public void list(MetricSink sink) {
+        var bean = BeanType.server("FetchSessionCache");
+        sink.add(bean.intGauge("NumIncrementalFetchSessions", "Fetch sessions"), this::size);
+        sink.add(
+                bean.longGauge("NumIncrementalFetchPartitionsCached", "Partitions in fetch sessions"),
+                this::cachedPartitions);
+        sink.add(
+                bean.meter(
+                        "IncrementalFetchSessionEvictionsPerSec",
+                        "evictions",
+                        "Fetch sessions that made room for others"),
+                evictions::sum);
+    }
+
+    private synchronized long cachedPartitions() {
+        return byUse.values().stream().mapToLong(FetchSession::size).sum();
     }
 
     synchronized int size() {
@@ -138,7 +168,7 @@ public final class FetchSessions {
             if (yielding == null) {
                 return NONE;
             }
-            ended.add(take(yielding));
+            ended.add(evict(yielding));
             hasSlot = true;
         }
         int id;
@@ -163,7 +193,7 @@ public final class FetchSessions {
         FetchSession smallest = null;
         for (FetchSession session : byUse.values()) {
             if (nowMs - session.usedMs() > EVICTABLE_AFTER_MS) {
-                ended.add(take(session.id()));
+                ended.add(evict(session.id()));
                 return true;
             }
             boolean settled = nowMs - session.createdMs() > EVICTABLE_AFTER_MS && session.copied() == 0;
@@ -172,7 +202,7 @@ public final class FetchSessions {
             }
         }
         if (smallest != null) {
-            ended.add(take(smallest.id()));
+            ended.add(evict(smallest.id()));
         }
         return smallest != null;
     }

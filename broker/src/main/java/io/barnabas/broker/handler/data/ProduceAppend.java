@@ -194,6 +194,11 @@ final class ProduceAppend implements Runnable, Completion {
     }
 
     @Override
+    public void awaitsFollowers() {
+        call.answer().awaitsReplicasFrom(partition.clock().nanoTime());
+    }
+
+    @Override
     public void complete(ErrorCode error) {
         finish(error);
     }

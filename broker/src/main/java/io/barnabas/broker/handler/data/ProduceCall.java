@@ -1,12 +1,11 @@
 package io.barnabas.broker.handler.data;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.CloseConnection;
+import io.barnabas.broker.request.LocalWorkFuture;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
@@ -32,7 +31,7 @@ final class ProduceCall {
     private final short acks;
     private final Cluster cluster;
     private final ProduceResponse response = new ProduceResponse();
-    private final CompletableFuture<ProduceResponse> answer = new CompletableFuture<>();
+    private final LocalWorkFuture<ProduceResponse> answer = new LocalWorkFuture<>();
     private final AtomicInteger unfinished = new AtomicInteger();
     private volatile ErrorCode firstError = ErrorCode.NONE;
     /** Guarded by {@link #response}. */
@@ -55,7 +54,7 @@ final class ProduceCall {
         return acks == -1;
     }
 
-    CompletionStage<ProduceResponse> answer() {
+    LocalWorkFuture<ProduceResponse> answer() {
         return answer;
     }
 

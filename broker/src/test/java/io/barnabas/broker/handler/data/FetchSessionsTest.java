@@ -1,8 +1,10 @@
 package io.barnabas.broker.handler.data;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.telemetry.DeclaredValues;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest;
@@ -49,6 +51,22 @@ class FetchSessionsTest {
 
     private static Fetcher follower(int brokerId) {
         return new Fetcher(brokerId, 1, false, "", ReadIsolation.LOG_END, "User:alice");
+    }
+
+    @Test
+    void onlyASessionThatMakesRoomCountsAsEvicted() {
+        sessions.remove(create(3, 0));
+        create(6, 0);
+        create(7, 200_000);
+        assertEquals(
+                Map.of(
+                        "FetchSessionCache NumIncrementalFetchSessions",
+                        1.0,
+                        "FetchSessionCache NumIncrementalFetchPartitionsCached",
+                        7.0,
+                        "FetchSessionCache IncrementalFetchSessionEvictionsPerSec",
+                        1.0),
+                DeclaredValues.of(sessions));
     }
 
     /** A thousand sessions with hundred thousands of partitions each would not fit into the memory. */

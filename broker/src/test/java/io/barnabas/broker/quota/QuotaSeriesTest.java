@@ -1,0 +1,38 @@
+package io.barnabas.broker.quota;
+
+import java.util.Map;
+
+import io.barnabas.broker.telemetry.DeclaredValues;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class QuotaSeriesTest {
+    private static QuotaUsages usages(QuotaType type) {
+        var usages = new QuotaUsages(type, new QuotaWindows(11, 1_000), () -> 0);
+        var limit = Map.of(type.key(), 100.0);
+        usages.use(Map.of(HandRunQuotas.user("CN=a b"), limit, HandRunQuotas.client(null), limit));
+        return usages;
+    }
+
+    @Test
+    void inventedClientIdsAreLimitedAndDisplaceNoUser() {
+        var usages = usages(QuotaType.FETCH);
+        usages.share("CN=a b", "app").pot().add(50, 100);
+        for (int i = 0; i < 2 * QuotaUsages.MAX_LISTED; i++) {
+            usages.share("other", "id-" + i);
+        }
+        var values = DeclaredValues.of(usages::listMetrics);
+        assertEquals(2 * QuotaUsages.MAX_LISTED, values.size());
+        assertEquals(5, values.get("Fetch byte-rate CN%3Da%20b"));
+    }
+
+    @Test
+    void mutationsHaveARate() {
+        var usages = usages(QuotaType.MUTATION);
+        var pot = usages.share("other", "app").pot();
+        pot.take(20, 100);
+        pot.takeUnlessOverdrawn(10, 100);
+        assertEquals(3, DeclaredValues.of(usages::listMetrics).get("ControllerMutation mutation-rate app"));
+    }
+}
