@@ -27,6 +27,11 @@
 {{- fail (printf "podLabels must not have %s, because the chart finds its pods by it." $key) -}}
 {{- end -}}
 {{- end -}}
+{{- range .Values.extraVolumes -}}
+{{- if has .name (list "data" "config" "generated" "tmp" "tls" "users") -}}
+{{- fail (printf "extraVolumes must not have the name %s, because the chart uses it." .name) -}}
+{{- end -}}
+{{- end -}}
 {{- include "barnabas.resourceRefusals" (.Values.resources | default dict) -}}
 {{- include "barnabas.keyRefusals" . -}}
 {{- include "barnabas.upgradeRefusals" . -}}
@@ -50,11 +55,6 @@
 {{- fail (printf "resources.requests.%s is %s, which is above the limit of %s. Set both." $key $text (include "barnabas.text" $limit)) -}}
 {{- end -}}
 {{- end -}}
-{{- end -}}
-{{- end -}}
-{{- range .Values.extraVolumes -}}
-{{- if has .name (list "data" "config" "generated" "tmp" "tls" "users") -}}
-{{- fail (printf "extraVolumes must not have the name %s, because the chart uses it." .name) -}}
 {{- end -}}
 {{- end -}}
 {{- end }}
