@@ -12,8 +12,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 import io.barnabas.broker.admin.AdminEndpoints;
+import io.barnabas.broker.admin.FeatureSeries;
 import io.barnabas.broker.admin.NodeMetrics;
 import io.barnabas.broker.admin.NodeStatus;
+import io.barnabas.broker.admin.ProcessSeries;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.ConfigException;
@@ -26,12 +28,14 @@ import io.barnabas.broker.controlplane.publisher.MetadataHeapUse;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
+import io.barnabas.broker.telemetry.JmxThread;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.controller.limits.PartitionHeap;
 import io.barnabas.storage.dir.LogDirectoryException;
 import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.runtime.Clock;
+import io.barnabas.storage.runtime.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,6 +119,7 @@ public final class Broker implements AutoCloseable {
         }
         refuseUnsupported(config);
         var telemetry = newTelemetry();
+        parts.add(new JmxThread(telemetry, DaemonThreads::new, Clock.SYSTEM));
         var limits = new ConnectionLimits(
                 config.intValue("max.connections"), config.socketRequestMaxBytes(), Clock.SYSTEM::nanoTime);
         security = parts.add(new NodeSecurity(config, telemetry, Clock.SYSTEM));
@@ -170,7 +175,7 @@ public final class Broker implements AutoCloseable {
         var crowded = HeapWarnings.ofLogDirs(heap, config.logDirs());
         crowded.ifPresent(LOG::warn);
         broker.openLogs(identity, this::onFatalDiskFailure);
-        startControlPlane(controllers, identity);
+        startControlPlane(controllers, identity, telemetry);
         controllers.metadata().listen(parts.add(new MetadataHeapUse(config.nodeId())));
         if (crowded.isEmpty()) {
             HeapWarnings.ofMetadata(heap, controllers.metadata().image(), config.nodeId())
@@ -188,6 +193,7 @@ public final class Broker implements AutoCloseable {
             throw e;
         }
         broker.serve();
+        telemetry.onFirstUse(broker::registerMetrics);
         LOG.info(
                 "[broker {}] The broker has been unfenced. Transitioning from RECOVERY to RUNNING after {} ms",
                 config.nodeId(),
@@ -204,7 +210,7 @@ public final class Broker implements AutoCloseable {
         controllers.bind();
         ports.putAll(controllers.ports());
         openAdminEndpoints(telemetry);
-        startControlPlane(controllers, NodeIdentity.of(config));
+        startControlPlane(controllers, NodeIdentity.of(config), telemetry);
         limits.connectionsByDescriptors(Descriptors.forConnections(0));
         return "Brokers can connect to port "
                 + controllers.ports().values().stream().map(String::valueOf).collect(Collectors.joining(", "));
@@ -222,9 +228,17 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    private void startControlPlane(ControlPlane controllers, NodeIdentity identity) throws IOException {
+    private void startControlPlane(ControlPlane controllers, NodeIdentity identity, Telemetry telemetry)
+            throws IOException {
+        long startedMs = Clock.SYSTEM.nowMs();
+        telemetry.onFirstUse(() -> {
+            var build = Build.read();
+            telemetry.declare(
+                    new ProcessSeries(config, identity.clusterId(), build.version(), build.commit(), startedMs));
+        });
         status.starting("waits until a controller is active, for which more than half of them must run");
         controllers.start(identity, onFatal);
+        telemetry.onFirstUse(() -> telemetry.declare(new FeatureSeries(controllers.metadata()::image)));
         if (config.isSecured() && controllers.metadata().image().scram().isEmpty()) {
             SecurityWarnings.withoutScramUsers(config).ifPresent(LOG::warn);
         }

@@ -285,6 +285,16 @@ public final class BrokerServer implements AutoCloseable {
         return registering != null;
     }
 
+    /** Precondition: {@link #serve} has returned. */
+    void registerMetrics() {
+        AdminEndpoints.gauges(telemetry, partitions(), environment::connectionCount, () -> serving);
+        replicas.registerMetrics();
+        groups.registerMetrics();
+        transactions.registerMetrics();
+        share.registerMetrics();
+        shareFetch.registerMetrics();
+    }
+
     /** Answers the admin endpoints from now on. Precondition: {@link #serve} has returned. */
     void reportTo(NodeStatus status, ControlPlane controllers) {
         var health = new Health(
@@ -296,12 +306,6 @@ public final class BrokerServer implements AutoCloseable {
                 lifecycle,
                 () -> serving,
                 !config.isSecured());
-        AdminEndpoints.gauges(telemetry, partitions(), environment::connectionCount, () -> serving);
-        replicas.registerMetrics();
-        groups.registerMetrics();
-        transactions.registerMetrics();
-        share.registerMetrics();
-        shareFetch.registerMetrics();
         var pages = new WebPageEntrance(
                 new GroupPages(groups.coordinator()),
                 () -> Site.ofBroker(config, environment.advertisedListeners(), cluster()::image));

@@ -36,7 +36,7 @@ final class ClientMetricsPart {
                 environment.clock(),
                 environment::newId,
                 exporter::offer);
-        context.telemetry().source(metrics::families);
+        context.telemetry().declareFixed(metrics::listMetrics);
         return List.of(new GetTelemetrySubscriptionsHandler(metrics), new PushTelemetryHandler(metrics));
     }
 }

@@ -216,7 +216,8 @@ final class ControllerServer implements ControlPlane {
             node.metadata().listen(lifecycle::apply);
             lifecycle.start();
         }
-        ControllerMetrics.register(telemetry, config.nodeId(), node.metadata()::image, node.quorum()::describe);
+        telemetry.onFirstUse(() -> ControllerMetrics.register(
+                telemetry, config.nodeId(), node.metadata()::image, node.quorum()::describe));
     }
 
     private void createVoter(

@@ -59,7 +59,7 @@ final class GroupsPart {
 
     void registerMetrics() {
         var clock = context.environment().clock();
-        context.telemetry().source(new GroupFamilies(coordinator, clock::nanoTime));
+        context.telemetry().declareFixed(new GroupFamilies(coordinator));
         PoolGauges.register(context.telemetry(), coordinator.pools());
         int maxLagSeries = context.config().intValue("group.lag.max.series");
         if (maxLagSeries > 0) {

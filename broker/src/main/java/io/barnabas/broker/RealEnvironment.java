@@ -171,7 +171,7 @@ final class RealEnvironment implements BrokerEnvironment {
     public void serve(HandlerRegistry handlers, int logFilesToOpen) {
         limits.connectionsByDescriptors(Descriptors.forConnections(logFilesToOpen));
         network.serve(handlers, new FailureLog(), telemetry);
-        telemetry.source(new IdleThreads(ioThreads::cpuNanos, threadCounts.network(), Clock.SYSTEM::nanoTime));
+        telemetry.declareFixed(new IdleThreads(ioThreads::cpuNanos, threadCounts.network(), Clock.SYSTEM::nanoTime));
     }
 
     @Override

@@ -36,6 +36,7 @@ import io.barnabas.broker.replication.ReplicaFetchers;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.telemetry.PoolGauges;
+import io.barnabas.broker.telemetry.TimeHistogram;
 import io.barnabas.broker.transactions.PartitionVerifier;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -45,6 +46,7 @@ import io.barnabas.storage.store.LogStore;
 final class ReplicasPart {
     private static final long FLUSH_CHECK_MS = 1_000;
 
+    private final TimeHistogram flushes = new TimeHistogram();
     private final BrokerContext context;
     private final BrokerConfig config;
     private final LogStore logs;
@@ -179,6 +181,7 @@ final class ReplicasPart {
 
     /** Tells the controller in which directories the replicas are, and continues their moves. */
     void serve() {
+        logs.directories().forEach(directory -> directory.flushTimes().reportTo(flushes::record));
         partitions.onNewLog(assignments::reportNew);
         assignments.reportDifferences(logs);
         moves.resume();
@@ -187,7 +190,7 @@ final class ReplicasPart {
     void registerMetrics() {
         context.telemetry().declare(replication::listMetrics);
         ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
-        LogMetrics.register(context.telemetry(), logs, partitions, compaction);
+        LogMetrics.register(context.telemetry(), logs, partitions, compaction, flushes);
         PoolGauges.register(context.telemetry(), List.of(logs.producerPool()));
     }
 

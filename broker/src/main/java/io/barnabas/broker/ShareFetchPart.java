@@ -18,6 +18,7 @@ import io.barnabas.broker.share.partition.ShareRules;
 import io.barnabas.broker.share.partition.ShareSnapshot;
 import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.broker.share.state.ShareStates;
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.storage.dir.LogDirectory;
 
@@ -90,16 +91,17 @@ final class ShareFetchPart {
     }
 
     void registerMetrics() {
+        var cache = BeanType.server("ShareSessionCache");
         var telemetry = context.telemetry();
-        telemetry.gauge("kafka_server_sharesessioncache_sharesessionscount", "Open share sessions", sessions::count);
-        telemetry.gauge(
-                "kafka_server_sharesessioncache_sharepartitionscount",
-                "Partitions of all share sessions",
-                sessions::partitions);
+        telemetry.series(cache.intGauge("ShareSessionsCount", "Open share sessions"), sessions::count);
+        telemetry.series(
+                cache.longGauge("SharePartitionsCount", "Partitions of all share sessions"), sessions::partitions);
         telemetry.gauge("barnabas_share_partitions_loaded", "Share partitions in memory", shares::count);
-        telemetry.gauge(
-                "kafka_server_sharepartitionmetrics_inflightmessagecount",
-                "Offsets between the start and the end of all share partitions",
+        telemetry.series(
+                BeanType.server("SharePartitionMetrics")
+                        .intGauge(
+                                "InFlightMessageCount",
+                                "Offsets between the start and the end of all share partitions"),
                 () -> snapshots().stream()
                         .mapToLong(share -> share.endOffset() - share.startOffset())
                         .sum());

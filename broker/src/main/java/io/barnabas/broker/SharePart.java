@@ -79,8 +79,8 @@ final class SharePart {
     }
 
     void registerMetrics() {
-        context.telemetry().source(coordinator::metrics);
+        context.telemetry().declare(coordinator::listMetrics);
         PoolGauges.register(context.telemetry(), coordinator.pools());
-        context.telemetry().source(letters::metrics);
+        letters.registerMetrics(context.telemetry());
     }
 }

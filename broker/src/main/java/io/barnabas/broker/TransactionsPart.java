@@ -7,6 +7,7 @@ import io.barnabas.broker.controlplane.channel.ProducerIds;
 import io.barnabas.broker.groups.GroupCoordinator;
 import io.barnabas.broker.handler.transaction.TransactionHandlers;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.PoolGauges;
 import io.barnabas.broker.transactions.ClusterMarkerWriter;
 import io.barnabas.broker.transactions.ClusterTransactionPartitions;
@@ -91,11 +92,11 @@ final class TransactionsPart {
     /** Precondition: {@link #serve} was called. */
     void registerMetrics() {
         var telemetry = context.telemetry();
-        telemetry.gauge(
-                "kafka_server_replicamanager_partitionswithlatetransactionscount",
-                "Partitions with a hanging transaction",
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge(
+                        "PartitionsWithLateTransactionsCount", "Partitions with a hanging transaction"),
                 hanging::partitionCount);
-        telemetry.source(new TransactionFamilies(coordinator, verifier));
+        telemetry.declareFixed(new TransactionFamilies(coordinator, verifier));
         PoolGauges.register(telemetry, coordinator.pools());
     }
 }

@@ -13,6 +13,7 @@ import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.network.ListenFailure;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.telemetry.AdminEndpoint;
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.EndpointProtection;
 import io.barnabas.broker.telemetry.Telemetry;
@@ -71,24 +72,22 @@ public final class AdminEndpoints implements AutoCloseable {
 
     public static void gauges(
             Telemetry telemetry, Partitions partitions, IntSupplier connections, BooleanSupplier serving) {
-        telemetry.gauge("kafka_server_replicamanager_partitioncount", "Replicas on this broker", () -> partitions
-                .all()
-                .size());
-        telemetry.gauge(
-                "kafka_server_replicamanager_leadercount",
-                "Partitions that this broker leads",
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge("PartitionCount", "Replicas on this broker"),
+                () -> partitions.all().size());
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge("LeaderCount", "Partitions that this broker leads"),
                 () -> partitions.all().stream()
                         .filter(partition -> partition.leadership().local())
                         .count());
-        telemetry.gauge(
-                "kafka_server_replicamanager_offlinereplicacount",
-                "Replicas in log directories that have failed",
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge(
+                        "OfflineReplicaCount", "Replicas in log directories that have failed"),
                 partitions::offlineCount);
         telemetry.gauge(
                 "kafka_server_socket_server_metrics_connection_count", "Open connections", connections::getAsInt);
-        telemetry.gauge(
-                "kafka_server_kafkaserver_brokerstate",
-                "3: running",
+        telemetry.series(
+                BeanType.KAFKA_SERVER.gauge("BrokerState", Byte.class, "3: running"),
                 () -> serving.getAsBoolean() ? STATE_RUNNING : STATE_STOPPING);
     }
 

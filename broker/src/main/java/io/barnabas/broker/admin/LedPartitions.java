@@ -15,7 +15,7 @@ import io.barnabas.metadata.image.PartitionImage;
 import io.barnabas.protocol.TopicPartition;
 
 /**
- * Metrics of single partitions, under the names that Apache Kafka and kafka_exporter give them. A broker reports only
+ * Metrics of single partitions, under the names that kafka_exporter gives them. A broker reports only
  * the partitions that it leads, so the sum over all brokers is the total of the cluster. If it leads too many, it
  * reports one sum for each topic, without the label {@code partition}, to keep the page short.
  */
@@ -24,20 +24,6 @@ final class LedPartitions implements Supplier<List<Family>> {
     static final int MAX_PARTITIONS = 1_000;
 
     private static final List<Gauge> GAUGES = List.of(
-            new Gauge("kafka_cluster_partition_replicascount", "Replicas", Led::replicas),
-            new Gauge("kafka_cluster_partition_insyncreplicascount", "In-sync replicas", Led::inSync),
-            new Gauge(
-                    "kafka_cluster_partition_underreplicated",
-                    "1 if replicas are out of sync",
-                    led -> led.image().isUnderReplicated() ? 1 : 0),
-            new Gauge(
-                    "kafka_cluster_partition_underminisr",
-                    "1 if fewer replicas than min.insync.replicas are in sync",
-                    led -> led.inSync() < led.replica().minInsyncReplicas() ? 1 : 0),
-            new Gauge(
-                    "kafka_cluster_partition_atminisr",
-                    "1 if exactly min.insync.replicas replicas are in sync",
-                    led -> led.inSync() == led.replica().minInsyncReplicas() ? 1 : 0),
             new Gauge("kafka_topic_partition_replicas", "Replicas", Led::replicas),
             new Gauge("kafka_topic_partition_in_sync_replica", "In-sync replicas", Led::inSync),
             new Gauge(

@@ -7,13 +7,16 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.broker.controlplane.publisher.Compaction;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.Family;
+import io.barnabas.broker.telemetry.KafkaMetric;
 import io.barnabas.broker.telemetry.Telemetry;
+import io.barnabas.broker.telemetry.TimeHistogram;
 import io.barnabas.storage.store.LogStore;
 
 /**
- * Metrics of logs, log directories and compaction, under Kafka's names. Their values are computed only when the metrics
- * page is requested.
+ * Metrics of logs, log directories and compaction, under Kafka's names. Their values are computed only when they are
+ * read.
  */
 public final class LogMetrics {
     /**
@@ -22,10 +25,11 @@ public final class LogMetrics {
      */
     public static final int MAX_PARTITIONS = 5_000;
 
-    private static final String LOG = "kafka_log_log_";
-    private static final String FLUSHES = "kafka_log_logflushstats_logflushrateandtimems";
-    private static final String CLEANER = "kafka_log_logcleaner_";
-    private static final String CLEANER_MANAGER = "kafka_log_logcleanermanager_";
+    private static final BeanType MANAGER = BeanType.of("kafka.log", "LogManager");
+    private static final BeanType CLEANER = BeanType.of("kafka.log", "LogCleaner");
+    private static final BeanType CLEANER_MANAGER = BeanType.of("kafka.log", "LogCleanerManager");
+    private static final KafkaMetric FLUSHES = BeanType.of("kafka.log", "LogFlushStats")
+            .timer("LogFlushRateAndTimeMs", "Flushes of logs and of the journal");
 
     private final Telemetry telemetry;
 
@@ -34,10 +38,11 @@ public final class LogMetrics {
     }
 
     /** @param compaction null if it is switched off */
-    public static void register(Telemetry telemetry, LogStore logs, Partitions partitions, Compaction compaction) {
+    public static void register(
+            Telemetry telemetry, LogStore logs, Partitions partitions, Compaction compaction, TimeHistogram flushes) {
         var metrics = new LogMetrics(telemetry);
         metrics.directories(logs);
-        telemetry.source(() -> logs(partitions));
+        telemetry.declareFixed(sink -> sink.histogram(FLUSHES, flushes));
         if (compaction != null) {
             metrics.compaction(compaction, logs);
             telemetry.source(() -> heldBack(partitions));
@@ -45,26 +50,21 @@ public final class LogMetrics {
     }
 
     private void directories(LogStore logs) {
-        telemetry.gauge(
-                "kafka_log_logmanager_offlinelogdirectorycount",
-                "Log directories that have failed",
+        telemetry.series(
+                MANAGER.intGauge("OfflineLogDirectoryCount", "Log directories that have failed"),
                 () -> logs.offline().size());
-        telemetry.gauge(
-                "kafka_log_logmanager_cordonedlogdirectorycount",
-                "Log directories that take no new replicas",
+        telemetry.series(
+                MANAGER.intGauge("CordonedLogDirectoryCount", "Log directories that take no new replicas"),
                 () -> logs.cordoned().size());
         for (var directory : logs.directories()) {
-            telemetry.gauge(
-                    "kafka_log_logmanager_logdirectorycordoned",
-                    "1 for a log directory that takes no new replicas",
+            telemetry.series(
+                    MANAGER.by("logDirectory")
+                            .intGauge("LogDirectoryCordoned", "1 for a log directory that takes no new replicas"),
                     () -> directory.isCordoned() ? 1 : 0,
-                    "logDirectory",
                     directory.toString());
-            telemetry.gauge(
-                    "kafka_log_logmanager_logdirectoryoffline",
-                    "1 for a log directory that has failed",
+            telemetry.series(
+                    MANAGER.by("logDirectory").intGauge("LogDirectoryOffline", "1 for a log directory that has failed"),
                     () -> directory.isOnline() ? 0 : 1,
-                    "logDirectory",
                     directory.toString());
             telemetry.gauge(
                     "barnabas_log_directory_full",
@@ -73,58 +73,6 @@ public final class LogMetrics {
                     "logDirectory",
                     directory.toString());
         }
-        telemetry.source(() -> flushes(logs));
-    }
-
-    private static List<Family> flushes(LogStore logs) {
-        long count = 0;
-        long sumNanos = 0;
-        for (var directory : logs.directories()) {
-            count += directory.flushTimes().count();
-            sumNanos += directory.flushTimes().sumNanos();
-        }
-        return List.of(
-                Family.untyped(FLUSHES + "_count", "Flushes of logs and of the journal")
-                        .add(count),
-                Family.untyped(FLUSHES + "_sum", "Total duration of the flushes in ms")
-                        .add(sumNanos / (double) TimeUnit.MILLISECONDS.toNanos(1)));
-    }
-
-    private static List<Family> logs(Partitions partitions) {
-        return partitions.all().size() > MAX_PARTITIONS ? ofTopics(partitions) : ofPartitions(partitions);
-    }
-
-    private static List<Family> ofPartitions(Partitions partitions) {
-        var size = Family.gauge(LOG + "size", "Bytes of a partition", "topic", "partition");
-        var segments = Family.gauge(LOG + "numlogsegments", "Segments of a partition", "topic", "partition");
-        var start = Family.gauge(LOG + "logstartoffset", "First offset of a partition", "topic", "partition");
-        var end = Family.gauge(LOG + "logendoffset", "Offset after the last record", "topic", "partition");
-        for (Partition partition : partitions.all()) {
-            var name = partition.name();
-            var number = Integer.toString(name.partition());
-            var view = partition.log().view();
-            size.add(view.sizeBytes(), name.topic(), number);
-            segments.add(view.segmentCount(), name.topic(), number);
-            start.add(view.logStartOffset(), name.topic(), number);
-            end.add(view.logEndOffset(), name.topic(), number);
-        }
-        return List.of(size, segments, start, end);
-    }
-
-    private static List<Family> ofTopics(Partitions partitions) {
-        var size = Family.gauge(LOG + "size", "Bytes of a topic", "topic");
-        var segments = Family.gauge(LOG + "numlogsegments", "Segments of a topic", "topic");
-        var sizes = new TreeMap<String, Long>();
-        var counts = new TreeMap<String, Integer>();
-        for (Partition partition : partitions.all()) {
-            var topic = partition.name().topic();
-            var view = partition.log().view();
-            sizes.merge(topic, view.sizeBytes(), Long::sum);
-            counts.merge(topic, view.segmentCount(), Integer::sum);
-        }
-        sizes.forEach((topic, bytes) -> size.add(bytes, topic));
-        counts.forEach((topic, count) -> segments.add(count, topic));
-        return List.of(size, segments);
     }
 
     private static List<Family> heldBack(Partitions partitions) {
@@ -161,46 +109,46 @@ public final class LogMetrics {
 
     private void compaction(Compaction compaction, LogStore logs) {
         var compactor = compaction.compactor();
-        telemetry.gauge(
-                CLEANER + "max_buffer_utilization_percent",
-                "Percentage of the key map that the last compactions" + " filled",
+        telemetry.series(
+                CLEANER.intGauge(
+                        "max-buffer-utilization-percent", "Percentage of the key map that the last compactions filled"),
                 () -> (int) (100 * compactor.stats().bufferUtilization()));
-        telemetry.gauge(
-                CLEANER + "cleaner_recopy_percent",
-                "Percentage of the bytes read by the last compactions that they kept",
+        telemetry.series(
+                CLEANER.intGauge(
+                        "cleaner-recopy-percent",
+                        "Percentage of the bytes read by the last compactions that they kept"),
                 () -> compactor.stats().recopyPercent());
-        telemetry.gauge(
-                CLEANER + "max_clean_time_secs",
-                "Duration of the longest of the last compactions, in" + " seconds",
+        telemetry.series(
+                CLEANER.intGauge("max-clean-time-secs", "Duration of the longest of the last compactions, in seconds"),
                 () -> (int) compactor.stats().elapsedSecs());
-        telemetry.gauge(
-                CLEANER + "max_compaction_delay_secs",
-                "Longest delay of the last compactions beyond max.compaction.lag.ms, in seconds",
+        telemetry.series(
+                CLEANER.intGauge(
+                        "max-compaction-delay-secs",
+                        "Longest delay of the last compactions beyond max.compaction.lag.ms, in seconds"),
                 () -> TimeUnit.MILLISECONDS.toSeconds(compactor.stats().maxDelayMs()));
-        telemetry.gauge(
-                CLEANER + "deadthreadcount",
-                "Compaction threads that have stopped unexpectedly",
+        telemetry.series(
+                CLEANER.intGauge("DeadThreadCount", "Compaction threads that have stopped unexpectedly"),
                 compaction::deadThreads);
-        telemetry.gauge(
-                CLEANER_MANAGER + "max_dirty_percent",
-                "Highest percentage of bytes in a log that are not compacted yet",
+        telemetry.series(
+                CLEANER_MANAGER.intGauge(
+                        "max-dirty-percent", "Highest percentage of bytes in a log that are not compacted yet"),
                 compactor::maxDirtyPercent);
-        telemetry.gauge(
-                CLEANER_MANAGER + "time_since_last_run_ms",
-                "Milliseconds since the broker last looked for logs to compact",
+        telemetry.series(
+                CLEANER_MANAGER.longGauge(
+                        "time-since-last-run-ms", "Milliseconds since the broker last looked for logs to compact"),
                 () -> logs.clock().nowMs() - compactor.lastRunMs());
         for (var directory : logs.directories()) {
-            telemetry.gauge(
-                    CLEANER_MANAGER + "uncleanable_partitions_count",
-                    "Logs that cannot be compacted",
+            telemetry.series(
+                    CLEANER_MANAGER
+                            .by("logDirectory")
+                            .intGauge("uncleanable-partitions-count", "Logs that cannot be compacted"),
                     () -> compactor.uncleanable(directory).count(),
-                    "logDirectory",
                     directory.toString());
-            telemetry.gauge(
-                    CLEANER_MANAGER + "uncleanable_bytes",
-                    "Bytes to compact in the logs that cannot be compacted",
+            telemetry.series(
+                    CLEANER_MANAGER
+                            .by("logDirectory")
+                            .longGauge("uncleanable-bytes", "Bytes to compact in the logs that cannot be compacted"),
                     () -> compactor.uncleanable(directory).bytes(),
-                    "logDirectory",
                     directory.toString());
         }
     }

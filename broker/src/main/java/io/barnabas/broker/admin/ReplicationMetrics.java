@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.PartitionImage;
 
@@ -16,28 +17,42 @@ public final class ReplicationMetrics {
     /** @param maxLag the largest lag of a follower on this broker behind its leader, in records */
     public static void register(Telemetry telemetry, Partitions partitions, Cluster cluster, LongSupplier maxLag) {
         telemetry.source(new LedPartitions(cluster, partitions));
-        telemetry.gauge(
-                "kafka_server_replicamanager_underreplicatedpartitions",
-                "Partitions led by this broker that have replicas out of sync",
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge(
+                        "UnderReplicatedPartitions", "Partitions led by this broker that have replicas out of sync"),
                 () -> countLed(cluster, PartitionImage::isUnderReplicated));
-        telemetry.gauge(
-                "kafka_server_replicamanager_reassigningpartitions",
-                "Partitions led by this broker that are being reassigned",
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge(
+                        "ReassigningPartitions", "Partitions led by this broker that are being reassigned"),
                 () -> countLed(cluster, PartitionImage::isReassigning));
-        telemetry.gauge(
-                "kafka_server_replicamanager_underminisrpartitioncount",
-                "Partitions led by this broker with fewer in-sync replicas than min.insync.replicas",
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge(
+                        "UnderMinIsrPartitionCount",
+                        "Partitions led by this broker with fewer in-sync replicas than min.insync.replicas"),
                 () -> countLed(partitions, partition -> partition.insyncReplicas() < partition.minInsyncReplicas()));
-        telemetry.gauge(
-                "kafka_server_replicamanager_atminisrpartitioncount",
-                "Partitions led by this broker with exactly min.insync.replicas in-sync replicas",
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge(
+                        "AtMinIsrPartitionCount",
+                        "Partitions led by this broker with exactly min.insync.replicas in-sync replicas"),
                 () -> countLed(partitions, partition -> partition.insyncReplicas() == partition.minInsyncReplicas()));
-        telemetry.gauge(
-                "kafka_server_replicafetchermanager_maxlag",
-                "Largest lag of a follower on this broker behind its leader, in records",
+        telemetry.series(
+                BeanType.REPLICA_FETCHERS.longGauge(
+                        "MaxLag", "Largest lag of a follower on this broker behind its leader, in records"),
                 maxLag::getAsLong,
-                "clientId",
                 "Replica");
+        telemetry.series(
+                BeanType.REPLICA_MANAGER.intGauge("ProducerIdCount", "Producers that the logs remember, summed up"),
+                () -> partitions.all().stream()
+                        .mapToLong(replica -> replica.log().producerCount())
+                        .sum());
+        telemetry.series(
+                BeanType.server("broker-metadata-metrics")
+                        .attribute(
+                                "last-applied-record-offset",
+                                Long.class,
+                                "Last entry of the metadata log that is applied"),
+                () -> cluster.image().index());
+        telemetry.declare(new ReplicaSeries(cluster, partitions));
     }
 
     private static long countLed(Cluster cluster, Predicate<PartitionImage> condition) {

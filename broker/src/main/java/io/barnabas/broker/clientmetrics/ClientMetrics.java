@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.request.RequestContext;
-import io.barnabas.broker.telemetry.Family;
+import io.barnabas.broker.telemetry.BeanType;
+import io.barnabas.broker.telemetry.MetricSink;
 import io.barnabas.metadata.image.ConfigsImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Answers the two requests of client telemetry. Any thread; nothing here waits. */
 public final class ClientMetrics {
     private static final Logger LOG = LoggerFactory.getLogger(ClientMetrics.class);
-    private static final String METRIC = "kafka_server_client_metrics_";
+    private static final BeanType BEAN = BeanType.server("client-metrics");
     /** Clients take the first that they know. */
     private static final List<Byte> CODECS = Stream.of(
                     Compression.ZSTD, Compression.LZ4, Compression.GZIP, Compression.SNAPPY)
@@ -165,17 +166,18 @@ public final class ClientMetrics {
     }
 
     /** This broker's metrics about client telemetry. */
-    public List<Family> families() {
-        return List.of(
-                Family.gauge(METRIC + "instance_count", "Clients whose telemetry this broker follows.")
-                        .add(instances.count(clock.nanoTime())),
-                count("throttle_count", "Telemetry requests that came too early.", throttled),
-                count("unknown_subscription_request_count", "Pushes for an old subscription.", unknownSubscriptions),
-                count("plugin_export_count", "Pushes that were accepted for the endpoint.", exported),
-                count("plugin_error_count", "Pushes that could not be unpacked or read.", unreadable));
+    public void listMetrics(MetricSink sink) {
+        sink.add(
+                BEAN.attribute("instance-count", "Clients whose telemetry this broker follows."),
+                () -> instances.count(clock.nanoTime()));
+        count(sink, "throttle", "Telemetry requests that came too early.", throttled);
+        count(sink, "unknown-subscription-request", "Pushes for an old subscription.", unknownSubscriptions);
+        count(sink, "plugin-export", "Pushes that were accepted for the endpoint.", exported);
+        count(sink, "plugin-error", "Pushes that could not be unpacked or read.", unreadable);
     }
 
-    private static Family count(String name, String help, LongAdder count) {
-        return Family.untyped(METRIC + name, help).add(count.doubleValue());
+    private static void count(MetricSink sink, String name, String help, LongAdder count) {
+        sink.add(BEAN.total(name + "-count", help), count::sum);
+        sink.add(BEAN.rate(name + "-rate", help).onlyInJmx(), count::sum);
     }
 }

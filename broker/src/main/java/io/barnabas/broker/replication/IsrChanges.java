@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 
 import io.barnabas.broker.partition.InSyncReplica;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
@@ -68,13 +69,12 @@ final class IsrChanges {
         this.brokerEpoch = brokerEpoch;
         this.controller = controller;
         this.timer = timer;
-        shrinks = telemetry.counter(
-                "kafka_server_replicamanager_isrshrinks_total", "How often replicas of a partition fell out of sync");
-        expands = telemetry.counter(
-                "kafka_server_replicamanager_isrexpands_total", "How often replicas of a partition got in sync");
-        refusals = telemetry.counter(
-                "kafka_server_replicamanager_failedisrupdates_total",
-                "Changes of in-sync replicas that the controller refused");
+        shrinks = telemetry.counter(BeanType.REPLICA_MANAGER.meter(
+                "IsrShrinksPerSec", "shrinks", "How often replicas of a partition fell out of sync"));
+        expands = telemetry.counter(BeanType.REPLICA_MANAGER.meter(
+                "IsrExpandsPerSec", "expands", "How often replicas of a partition got in sync"));
+        refusals = telemetry.counter(BeanType.REPLICA_MANAGER.meter(
+                "FailedIsrUpdatesPerSec", "failedUpdates", "Changes of in-sync replicas that the controller refused"));
     }
 
     /**

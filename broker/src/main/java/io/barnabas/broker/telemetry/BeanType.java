@@ -15,6 +15,7 @@ public record BeanType(String domain, String type, List<String> tags) {
     public static final BeanType KAFKA_SERVER = server("KafkaServer");
     public static final BeanType REPLICA_MANAGER = server("ReplicaManager");
     public static final BeanType REPLICA_FETCHERS = server("ReplicaFetcherManager", "clientId");
+    public static final BeanType APP_INFO = server("app-info", "id");
     public static final BeanType RAFT = server("raft-metrics");
     public static final BeanType CONTROLLER = of("kafka.controller", "KafkaController");
     /** All threads serve all listeners, so a listener has one bean, as if it had one network thread. */
@@ -48,9 +49,10 @@ public record BeanType(String domain, String type, List<String> tags) {
     }
 
     /**
-     * Its value is a count that only grows; the bean derives the rates.
+     * Its value is a count that only grows; the bean derives the rates. If the name ends in "Percent", it counts
+     * nanoseconds, and its rates are shares of time.
      *
-     * @param eventType Kafka's word for what is counted. "percent" means nanoseconds, with rates per nanosecond
+     * @param eventType Kafka's word for what is counted
      */
     public KafkaMetric meter(String name, String eventType, String help) {
         return new KafkaMetric(this, name, Kind.METER, Long.class, eventType, help);

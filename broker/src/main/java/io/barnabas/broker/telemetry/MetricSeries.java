@@ -3,6 +3,7 @@ package io.barnabas.broker.telemetry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** A metric with a value for each of its tags that is not constant. */
 record MetricSeries(KafkaMetric metric, List<String> tagValues) {
@@ -21,5 +22,18 @@ record MetricSeries(KafkaMetric metric, List<String> tagValues) {
         }
         tags.values().removeIf(String::isEmpty);
         return tags;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof MetricSeries that
+                && tagValues.equals(that.tagValues)
+                && Objects.equals(metric, that.metric);
+    }
+
+    /** Cheaper than that of a record, which would hash the whole declaration for each series of each listing. */
+    @Override
+    public int hashCode() {
+        return 31 * metric.name().hashCode() + tagValues.hashCode();
     }
 }

@@ -5,7 +5,7 @@ package io.barnabas.broker.telemetry;
 public interface MetricSource {
 
     /**
-     * Called on any thread: for each scrape of /metrics, and every few seconds while JMX is in use. It must not block. A
+     * Called on any thread: for each scrape of /metrics, and every second while JMX is in use. It must not block. A
      * series that is no longer listed loses its MBean.
      */
     void list(MetricSink sink);

@@ -1,15 +1,11 @@
 package io.barnabas.broker.telemetry;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
-import io.prometheus.client.GaugeMetricFamily;
 import io.prometheus.client.hotspot.BufferPoolsExports;
 import io.prometheus.client.hotspot.ClassLoadingExports;
 import io.prometheus.client.hotspot.GarbageCollectorExports;
@@ -18,12 +14,10 @@ import io.prometheus.client.hotspot.StandardExports;
 import io.prometheus.client.hotspot.ThreadExports;
 
 /**
- * The metrics of the process: CPU, memory, garbage collectors, threads, file descriptors, disk. They come from
+ * The metrics of the process: CPU, memory, garbage collectors, threads, file descriptors. They come from
  * Prometheus's Java client, like those of the JMX exporter.
  */
 final class ProcessFamilies extends Collector {
-    private static final Path IO = Path.of("/proc/self/io");
-
     /** Dashboards query some values by the names of another version of the exporter, or of our first release. */
     private static final Map<String, String> SECOND_NAMES = Map.of(
             "jvm_memory_bytes_used", "jvm_memory_used_bytes",
@@ -40,7 +34,6 @@ final class ProcessFamilies extends Collector {
             families.addAll(collector.collect());
         }
         families.addAll(underSecondNames(families));
-        families.addAll(disk());
         return families;
     }
 
@@ -60,22 +53,6 @@ final class ProcessFamilies extends Collector {
             }
         }
         return copies;
-    }
-
-    /** Only Linux reports these. Its lines look like "read_bytes: 4096". */
-    private static List<MetricFamilySamples> disk() {
-        var help = Map.of("read_bytes", "Bytes read from disks", "write_bytes", "Bytes written to disks");
-        try (var lines = Files.lines(IO)) {
-            return lines.map(line -> line.split(": ", 2))
-                    .filter(words -> help.containsKey(words[0]))
-                    .<MetricFamilySamples>map(words -> new GaugeMetricFamily(
-                            "kafka_server_kafkaserver_linux_disk_" + words[0],
-                            help.get(words[0]),
-                            Double.parseDouble(words[1])))
-                    .toList();
-        } catch (IOException e) {
-            return List.of();
-        }
     }
 
     /** Loaded at the first scrape, because the management classes of the JVM would delay the start. */

@@ -1,8 +1,10 @@
 package io.barnabas.broker.telemetry;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -42,6 +44,7 @@ public final class Telemetry {
     private final Map<MetricSeries, LongAdder> declaredCounters = new ConcurrentHashMap<>();
     private final List<MetricSource> declared = new CopyOnWriteArrayList<>();
     private final WaitingRequests waitingRequests = new WaitingRequests();
+    private final Queue<Runnable> postponed = new ArrayDeque<>();
 
     public Telemetry() {
         declare(waitingRequests);
@@ -54,11 +57,38 @@ public final class Telemetry {
         declared.add(source);
     }
 
+    /** Postpones the registration of metrics until /metrics or JMX is used, which keeps it out of the start. */
+    public void onFirstUse(Runnable registration) {
+        synchronized (postponed) {
+            postponed.add(registration);
+        }
+    }
+
+    /** Like {@link #declare}, for a source that always lists the same series. */
+    public void declareFixed(MetricSource source) {
+        declare(new MetricSource() {
+            @Override
+            public void list(MetricSink sink) {
+                source.list(sink);
+            }
+
+            @Override
+            public Object version() {
+                return this;
+            }
+        });
+    }
+
+    /** One series that exists from now on; see {@link MetricSink#add}. */
+    public void series(KafkaMetric metric, DoubleSupplier value, String... tagValues) {
+        declareFixed(sink -> sink.add(metric, value, tagValues));
+    }
+
     /** The count of a meter or a total. Equal arguments return the same counter. */
     public LongAdder counter(KafkaMetric metric, String... tagValues) {
         return declaredCounters.computeIfAbsent(new MetricSeries(metric, List.of(tagValues)), series -> {
             var counter = new LongAdder();
-            declare(sink -> sink.add(metric, counter::sum, tagValues));
+            series(metric, counter::sum, tagValues);
             return counter;
         });
     }
@@ -167,7 +197,13 @@ public final class Telemetry {
         return total;
     }
 
+    /** Call this first, because what was postponed may also add other metrics. */
     List<MetricSource> declared() {
+        synchronized (postponed) {
+            while (!postponed.isEmpty()) {
+                postponed.remove().run();
+            }
+        }
         return declared;
     }
 

@@ -73,4 +73,19 @@ public final class TimeHistogram {
     double clamp(double estimateMs) {
         return Math.max(minMs(), Math.min(estimateMs, maxMs()));
     }
+
+    double meanMs() {
+        return sumMs() / Math.max(1, count());
+    }
+
+    /** An estimate that takes each duration for the middle of its bucket. */
+    double standardDeviationMs() {
+        double meanMs = meanMs();
+        double squares = 0;
+        for (int bucket = 0; bucket < BUCKETS; bucket++) {
+            double distance = clamp(0.75 * upperBoundMs(bucket)) - meanMs;
+            squares += count(bucket) * distance * distance;
+        }
+        return Math.sqrt(squares / Math.max(1, count() - 1));
+    }
 }

@@ -1,16 +1,15 @@
 package io.barnabas.broker.transactions;
 
-import java.util.List;
-import java.util.function.Supplier;
-
-import io.barnabas.broker.telemetry.Family;
+import io.barnabas.broker.telemetry.BeanType;
+import io.barnabas.broker.telemetry.MetricSink;
+import io.barnabas.broker.telemetry.MetricSource;
 
 /**
  * Metrics of transactions, named after Kafka's beans (kafka.server:type=transaction-coordinator-metrics and
- * type=AddPartitionsToTxnManager). One thread at a time.
+ * type=AddPartitionsToTxnManager).
  */
-public final class TransactionFamilies implements Supplier<List<Family>> {
-    private static final String COORDINATOR = "kafka_server_transaction_coordinator_metrics_";
+public final class TransactionFamilies implements MetricSource {
+    private static final BeanType COORDINATOR = BeanType.server("transaction-coordinator-metrics");
 
     private final TransactionCoordinator coordinator;
     private final PartitionVerifier verifier;
@@ -21,16 +20,19 @@ public final class TransactionFamilies implements Supplier<List<Family>> {
     }
 
     @Override
-    public List<Family> get() {
+    public void list(MetricSink sink) {
         var loads = coordinator.loads();
-        return List.of(
-                Family.gauge(COORDINATOR + "partition_load_time_max", "Longest load in the last minute, in ms")
-                        .add(loads.longestMs()),
-                Family.gauge(COORDINATOR + "partition_load_time_avg", "Mean load time in the last minute, in ms")
-                        .add(loads.meanMs()),
-                Family.untyped(
-                                "kafka_server_addpartitionstotxnmanager_verificationfailurerate_count",
-                                "Partitions that the coordinator refused to add to a transaction or to verify")
-                        .add(verifier.failures()));
+        sink.add(
+                COORDINATOR.attribute("partition-load-time-max", "Longest load in the last minute, in ms"),
+                loads::longestMs);
+        sink.add(
+                COORDINATOR.attribute("partition-load-time-avg", "Mean load time in the last minute, in ms"),
+                loads::meanMs);
+        var failures = BeanType.server("AddPartitionsToTxnManager")
+                .meter(
+                        "VerificationFailureRate",
+                        "failures",
+                        "Partitions that the coordinator refused to add to a transaction or to verify");
+        sink.add(failures, verifier::failures);
     }
 }

@@ -1,14 +1,13 @@
 package io.barnabas.storage.dir;
 
-import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 
 import io.barnabas.storage.runtime.Clock;
 
-/** Counts the flushes in a log directory and the time they took. Thread-safe. */
+/** Measures the flushes in a log directory. Thread-safe. */
 public final class FlushTimes {
     private final Clock clock;
-    private final LongAdder count = new LongAdder();
-    private final LongAdder sumNanos = new LongAdder();
+    private volatile LongConsumer listener = nanos -> {};
 
     FlushTimes(Clock clock) {
         this.clock = clock;
@@ -16,15 +15,11 @@ public final class FlushTimes {
 
     /** @param startedNanos {@link Clock#nanoTime} before the flush */
     public void done(long startedNanos) {
-        count.increment();
-        sumNanos.add(clock.nanoTime() - startedNanos);
+        listener.accept(clock.nanoTime() - startedNanos);
     }
 
-    public long count() {
-        return count.sum();
-    }
-
-    public long sumNanos() {
-        return sumNanos.sum();
+    /** @param listener gets the nanoseconds of each flush from now on */
+    public void reportTo(LongConsumer listener) {
+        this.listener = listener;
     }
 }

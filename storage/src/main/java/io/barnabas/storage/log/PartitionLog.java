@@ -393,7 +393,7 @@ public final class PartitionLog {
         state.producers.expire(nowMs);
     }
 
-    /** Number of idempotent and transactional producers that the log remembers. Only the log's owner may call this. */
+    /** Number of idempotent and transactional producers that the log remembers. Other threads may get a stale one. */
     public int producerCount() {
         return state.producers.producerCount();
     }

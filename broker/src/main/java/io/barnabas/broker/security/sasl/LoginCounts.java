@@ -2,6 +2,7 @@ package io.barnabas.broker.security.sasl;
 
 import java.util.concurrent.atomic.LongAdder;
 
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.Telemetry;
 
 /** The metrics of the logins on one listener. All but {@link #dropped} are Kafka's. */
@@ -13,30 +14,34 @@ public record LoginCounts(
         LongAdder withoutReauthentication,
         LongAdder expired,
         LongAdder dropped) {
-    private static final String PREFIX = "kafka_server_socket_server_metrics_";
 
-    public static LoginCounts of(Telemetry telemetry, String listenerName) {
-        String[] labels = {"listener", listenerName};
-        var expired = new LongAdder();
-        telemetry.gauge(
-                PREFIX + "expired_connections_killed_count",
-                "Connections that were closed because they sent a request after the end of their session",
-                expired::sum,
-                labels);
+    public static LoginCounts of(Telemetry telemetry, String listener) {
         return new LoginCounts(
-                telemetry.counter(PREFIX + "successful_authentication_total", "Successful authentications", labels),
+                withRate(telemetry, "successful-authentication", "Successful authentications", listener),
+                withRate(telemetry, "failed-authentication", "Failed authentications and TLS handshakes", listener),
+                withRate(telemetry, "successful-reauthentication", "Sessions that were renewed", listener),
+                withRate(telemetry, "failed-reauthentication", "Failed renewals of sessions", listener),
                 telemetry.counter(
-                        PREFIX + "failed_authentication_total", "Failed authentications and TLS handshakes", labels),
-                telemetry.counter(PREFIX + "successful_reauthentication_total", "Sessions that were renewed", labels),
-                telemetry.counter(PREFIX + "failed_reauthentication_total", "Failed renewals of sessions", labels),
+                        BeanType.LISTENER.total(
+                                "successful-authentication-no-reauth-total",
+                                "Successful authentications of clients that are too old to renew a session"),
+                        listener),
                 telemetry.counter(
-                        PREFIX + "successful_authentication_no_reauth_total",
-                        "Successful authentications of clients that are too old to renew a session",
-                        labels),
-                expired,
+                        BeanType.LISTENER.attribute(
+                                "expired-connections-killed-count",
+                                "Connections that were closed because they sent a request after the end of their session"),
+                        listener),
                 telemetry.counter(
                         "barnabas_connections_dropped_before_login_total",
                         "Connections that were closed because they did not log in in time, or to make room for others",
-                        labels));
+                        "listener",
+                        listener));
+    }
+
+    private static LongAdder withRate(Telemetry telemetry, String name, String help, String listener) {
+        var count = telemetry.counter(BeanType.LISTENER.total(name + "-total", help), listener);
+        telemetry.series(
+                BeanType.LISTENER.rate(name + "-rate", help + ", per second").onlyInJmx(), count::sum, listener);
+        return count;
     }
 }

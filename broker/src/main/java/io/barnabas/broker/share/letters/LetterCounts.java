@@ -7,11 +7,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
+import io.barnabas.broker.telemetry.BeanType;
 import io.barnabas.broker.telemetry.Family;
+import io.barnabas.broker.telemetry.KafkaMetric;
+import io.barnabas.broker.telemetry.MetricSink;
 
 /** Counts the letters of each group. Any thread. */
 final class LetterCounts {
-    private static final String KAFKA = "kafka_server_sharegroupmetrics_deadletterqueue";
+    private static final BeanType BEAN = BeanType.server("ShareGroupMetrics", "group");
+    private static final KafkaMetric WRITTEN =
+            BEAN.meter("DeadLetterQueueRecordCount", "records", "Dead letters written");
+    private static final KafkaMetric REQUESTS =
+            BEAN.meter("DeadLetterQueueTotalProduceRequestsPerSec", "requests", "Attempts to write dead letters");
+    private static final KafkaMetric FAILED =
+            BEAN.meter("DeadLetterQueueFailedProduceRequestsPerSec", "errors", "Such attempts that failed");
 
     private final Map<String, OfGroup> groups = new ConcurrentHashMap<>();
 
@@ -43,17 +52,18 @@ final class LetterCounts {
         groups.keySet().removeIf(test.negate());
     }
 
-    List<Family> families() {
-        var written = Family.untyped(KAFKA + "recordcount_count", "Dead letters written", "group");
-        var requests = Family.untyped(KAFKA + "totalproducerequests_total", "Attempts to write dead letters", "group");
-        var failed = Family.untyped(KAFKA + "failedproducerequests_total", "Such attempts that failed", "group");
-        var lost = Family.untyped("barnabas_dead_letters_lost_total", "Records archived without a letter", "group");
+    void list(MetricSink sink) {
         new TreeMap<>(groups).forEach((groupId, counts) -> {
-            written.add(counts.written().doubleValue(), groupId);
-            requests.add(counts.requests().doubleValue(), groupId);
-            failed.add(counts.failedRequests().doubleValue(), groupId);
-            lost.add(counts.lost().doubleValue(), groupId);
+            sink.add(WRITTEN, counts.written()::sum, groupId);
+            sink.add(REQUESTS, counts.requests()::sum, groupId);
+            sink.add(FAILED, counts.failedRequests()::sum, groupId);
         });
-        return List.of(written, requests, failed, lost);
+    }
+
+    List<Family> families() {
+        var lost = Family.untyped("barnabas_dead_letters_lost_total", "Records archived without a letter", "group");
+        new TreeMap<>(groups)
+                .forEach((groupId, counts) -> lost.add(counts.lost().doubleValue(), groupId));
+        return List.of(lost);
     }
 }

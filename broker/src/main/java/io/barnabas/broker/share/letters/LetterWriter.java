@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 import io.barnabas.broker.coordinator.share.ShareKey;
 import io.barnabas.broker.partition.Partition;
-import io.barnabas.broker.telemetry.Family;
+import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataChange;
@@ -96,8 +96,9 @@ public final class LetterWriter implements DeadLetters {
         }
     }
 
-    public List<Family> metrics() {
-        return counts.families();
+    public void registerMetrics(Telemetry telemetry) {
+        telemetry.declare(counts::list);
+        telemetry.source(counts::families);
     }
 
     private void inTurn(Runnable attempt) {

@@ -25,7 +25,8 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.shard.CoordinatorPools;
 import io.barnabas.broker.shard.ShardHost;
-import io.barnabas.broker.telemetry.Family;
+import io.barnabas.broker.telemetry.BeanType;
+import io.barnabas.broker.telemetry.MetricSink;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -174,30 +175,27 @@ public final class ShareCoordinator {
         return partitions.find(new TopicPartition(TOPIC, number));
     }
 
-    /** The metrics, named after Kafka's bean kafka.server:type=share-coordinator-metrics. */
-    public List<Family> metrics() {
-        var prefix = "kafka_server_share_coordinator_metrics_";
+    public void listMetrics(MetricSink sink) {
+        var bean = BeanType.server("share-coordinator-metrics");
         var loads = host.loads();
-        var recent = writes.recent(clock.nanoTime());
-        var pruned = Family.gauge(
-                prefix + "last_pruned_offset", "Offset before which the log was last deleted", "topic", "partition");
+        var shards = bean.by("state").attribute("num-partitions", Long.class, "Partitions of " + TOPIC + " led here");
+        sink.add(shards, host::active, "active");
+        sink.add(shards, loads::underWay, "loading");
+        sink.add(shards, host::failed, "failed");
+        sink.add(bean.attribute("partition-load-time-max", "Longest load in the last minute, in ms"), loads::longestMs);
+        sink.add(bean.attribute("partition-load-time-avg", "Mean load time in the last minute, in ms"), loads::meanMs);
+        sink.add(
+                bean.attribute("write-latency-avg", "Mean time of a recent write until its commit, in ms"),
+                () -> writes.recent(clock.nanoTime()).meanMs());
+        sink.add(
+                bean.attribute("write-latency-max", "Longest time of a recent write until its commit, in ms"),
+                () -> writes.recent(clock.nanoTime()).longestMs());
+        sink.add(bean.total("write-total", "Writes of share state"), writes::total);
+        sink.add(bean.rate("write-rate", "Writes of share state per second"), writes::total);
+        var pruned = bean.by("topic", "partition")
+                .attribute("last-pruned-offset", "Offset before which the log was last deleted");
         new TreeMap<>(prunedOffsets)
-                .forEach((number, offset) -> pruned.add(offset.doubleValue(), TOPIC, number.toString()));
-        return List.of(
-                Family.gauge(prefix + "num_partitions", "Partitions of " + TOPIC + " led here", "state")
-                        .add(host.active(), "active")
-                        .add(loads.underWay(), "loading")
-                        .add(host.failed(), "failed"),
-                Family.gauge(prefix + "partition_load_time_max", "Longest load in the last minute, in ms")
-                        .add(loads.longestMs()),
-                Family.gauge(prefix + "partition_load_time_avg", "Mean load time in the last minute, in ms")
-                        .add(loads.meanMs()),
-                Family.gauge(prefix + "write_latency_avg", "Mean time of a recent write until its commit, in ms")
-                        .add(recent.meanMs()),
-                Family.gauge(prefix + "write_latency_max", "Longest time of a recent write until its commit, in ms")
-                        .add(recent.longestMs()),
-                Family.untyped(prefix + "write_total", "Writes of share state").add((double) writes.total()),
-                pruned);
+                .forEach((number, offset) -> sink.add(pruned, offset::doubleValue, TOPIC, number.toString()));
     }
 
     /** Has a shard write its state again, and then deletes the log before it. */
