@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.barnabas.broker.admin.ExporterFamilies;
 import io.barnabas.broker.admin.LogMetrics;
 import io.barnabas.broker.admin.ReplicationMetrics;
 import io.barnabas.broker.config.BrokerConfig;
@@ -188,6 +189,10 @@ final class ReplicasPart {
     }
 
     void registerMetrics() {
+        context.telemetry().source(new ExporterFamilies(cluster, config.interBrokerListenerName()));
+        if (!config.booleanValue("admin.metrics.kafka.exporter.enable")) {
+            context.telemetry().hideOnPage(ExporterFamilies::isOfKafkaExporter);
+        }
         context.telemetry().declare(replication::listMetrics);
         ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
         LogMetrics.register(context.telemetry(), logs, partitions, compaction, flushes);

@@ -66,6 +66,12 @@ class ClusterMetricsIT {
                         .get(60, TimeUnit.SECONDS);
             }
             awaitTotal(1 + 3, "kafka_consumergroup_lag{consumergroup=\"g\",topic=\"alone\"", Double::sum);
+            awaitTotal(1 + 3, "kafka_consumergroup_lag_sum{consumergroup=\"g\",topic=\"alone\"", Double::sum);
+            awaitTotal(10 + 9 + 7, "kafka_consumergroup_current_offset_sum{", Double::sum);
+            awaitTotal(0, "kafka_consumergroup_members{consumergroup=\"g\"", Double::sum);
+            awaitTotal(1 + 2 + 3, "kafka_topic_partition_leader{topic=\"alone\"", Double::sum);
+            awaitTotal(NODES, "kafka_brokers ", Double::sum);
+            awaitTotal(NODES, "kafka_broker_info{", Double::sum);
             awaitTotal(3, "kafka_topic_partitions{topic=\"everywhere\"", Double::sum);
             awaitTotal(9, "kafka_cluster_partition_insyncreplicascount{topic=\"everywhere\"", Double::sum);
             awaitTotal(1, "kafka_controller_kafkacontroller_activecontrollercount ", Double::sum);

@@ -16,17 +16,20 @@ import java.util.stream.Collectors;
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.harness.TestProcesses;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -53,6 +56,8 @@ class MonitoringIT {
             "jvm_threads_current",
             "jvm_threads_daemon",
             "jvm_threads_peak",
+            "kafka_broker_info{address,id}",
+            "kafka_brokers",
             "kafka_cluster_partition_atminisr{topic,partition}",
             "kafka_cluster_partition_insyncreplicascount{topic,partition}",
             "kafka_cluster_partition_replicascount{topic,partition}",
@@ -90,8 +95,8 @@ class MonitoringIT {
             "kafka_server_brokertopicmetrics_failedfetchrequests_total{topic}",
             "kafka_server_brokertopicmetrics_failedproducerequests_total{topic}",
             "kafka_server_brokertopicmetrics_messagesin_total{topic}",
-            "kafka_server_brokertopicmetrics_replicationbytesin_total{topic}",
-            "kafka_server_brokertopicmetrics_replicationbytesout_total{topic}",
+            "kafka_server_brokertopicmetrics_replicationbytesin_total",
+            "kafka_server_brokertopicmetrics_replicationbytesout_total",
             "kafka_server_brokertopicmetrics_totalfetchrequests_total{topic}",
             "kafka_server_brokertopicmetrics_totalproducerequests_total{topic}",
             "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
@@ -208,6 +213,38 @@ class MonitoringIT {
     @Test
     void dashboardsForTheJmxExporterFindTheirMetrics() {
         assertReported(new TreeSet<>(OF_COMMON_DASHBOARDS));
+    }
+
+    @Test
+    void replicationHasOnlyItsTotalUnderKafkasName() {
+        assertFalse(page.contains("replicationbytesin_total{") || page.contains("replicationbytesout_total{"), page);
+        assertReported(
+                Set.of("barnabas_replication_bytes_in_total{topic}", "barnabas_replication_bytes_out_total{topic}"));
+    }
+
+    @Test
+    void oneKeyTurnsOffAllSeriesOfKafkaExporter() throws Exception {
+        var settings = Map.of("admin.listeners", AdminPages.ANY_PORT, "admin.metrics.kafka.exporter.enable", "false");
+        try (var pages = new AdminPages();
+                var broker = TestBroker.start(logDir, settings);
+                var admin = Admin.create(broker.clientSettings())) {
+            assertEquals(
+                    1,
+                    admin.listConsumerGroupOffsets("g")
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .size());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertEquals(
+                            List.of("kafka_consumergroup_lag_seconds"),
+                            pages.get("/metrics")
+                                    .body()
+                                    .lines()
+                                    .map(line -> line.split("[{ ]", 2)[0])
+                                    .filter(name -> name.matches("kafka_(broker|topic|consumergroup).*"))
+                                    .toList()));
+        }
     }
 
     /** Runs Prometheus's tool for testing rules, if it is installed. */

@@ -56,6 +56,8 @@ class TopicMetricsIT {
             damaged.putInt(CRC_AT, damaged.getInt(CRC_AT) + 1);
             assertEquals(ErrorCode.CORRUPT_MESSAGE, produce("plain", damaged));
             assertEquals(ErrorCode.INVALID_RECORD, produce("plain", misnumbered()));
+            var large = Batches.of("x".repeat(2 << 20));
+            assertEquals(ErrorCode.MESSAGE_TOO_LARGE, produce("plain", large.duplicate()));
             assertEquals(ErrorCode.NONE, fetch("plain", 0));
             assertEquals(ErrorCode.OFFSET_OUT_OF_RANGE, fetch("plain", 1_000));
 
@@ -64,6 +66,7 @@ class TopicMetricsIT {
             assertTrue(silent.size() > 10, silent::toString);
             silent.removeIf(name -> name.startsWith("replication") || value(page, name) > 0);
             assertEquals(List.of(), silent);
+            assertEquals(large.remaining(), value(page, "bytesrejected_total"));
             assertEquals(2, value(page, "nokeycompactedtopicrecords_total"));
         }
     }

@@ -13,6 +13,7 @@ public final class EffectiveKeys {
             "add.partitions.to.txn.retry.backoff.max.ms",
             "add.partitions.to.txn.retry.backoff.ms",
             "admin.listeners",
+            "admin.metrics.kafka.exporter.enable",
             "admin.metrics.token",
             "alter.config.policy.class.name",
             "create.topic.policy.class.name",

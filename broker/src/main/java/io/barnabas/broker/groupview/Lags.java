@@ -103,6 +103,7 @@ public final class Lags implements Supplier<List<Family>> {
         var seconds = Family.gauge(
                 "kafka_consumergroup_lag_seconds", "Age of the first record a group has not consumed", LABELS);
         var positions = new ArrayList<Position>();
+        var sums = new GroupSums(maxSeries);
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MS);
         int read = 0;
         int tooLong = 0;
@@ -123,6 +124,7 @@ public final class Lags implements Supplier<List<Family>> {
                         positions.add(position);
                     }
                 }
+                sums.expect(page, read >= maxSeries);
                 after = page.lastGroupId();
             } while (after != null);
         }
@@ -134,13 +136,13 @@ public final class Lags implements Supplier<List<Family>> {
                 .filter(partition -> !isLedHere(partitions.find(partition)))
                 .collect(Collectors.toSet()));
         times.begin();
-        positions.forEach(position -> add(position, elsewhere, committed, offsets, seconds));
+        positions.forEach(position -> add(position, elsewhere, committed, offsets, seconds, sums));
         times.end();
         // The total may include offsets that were committed after their page was read. So do not use it if all pages
         // were read.
         boolean all = read < maxSeries && !silent;
         long omitted = tooLong + (all ? 0 : Math.max(0, groups.totals().get(Count.OFFSETS) - read));
-        return List.of(
+        var families = new ArrayList<>(List.of(
                 committed,
                 offsets,
                 seconds,
@@ -148,7 +150,9 @@ public final class Lags implements Supplier<List<Family>> {
                                 "barnabas_consumergroup_lag_omitted",
                                 "Committed offsets without a lag series: more than group.lag.max.series, too slow to read, or of "
                                         + "groups whose names are too long for the page")
-                        .add(omitted));
+                        .add(omitted)));
+        families.addAll(sums.families());
+        return families;
     }
 
     /**
@@ -164,7 +168,7 @@ public final class Lags implements Supplier<List<Family>> {
             return groups.read(
                             partition,
                             shard -> shard.committedAfter(after, Math.min(PAGE_OFFSETS, most), most),
-                            error -> new OffsetPage(List.of(), null))
+                            error -> new OffsetPage(List.of(), Map.of(), null))
                     .get(Math.min(PAGE_WAIT_MS, leftMs), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
             LOG.warn(
@@ -191,11 +195,17 @@ public final class Lags implements Supplier<List<Family>> {
     }
 
     private void add(
-            Position position, Map<TopicPartition, Long> elsewhere, Family committed, Family offsets, Family seconds) {
+            Position position,
+            Map<TopicPartition, Long> elsewhere,
+            Family committed,
+            Family offsets,
+            Family seconds,
+            GroupSums sums) {
         var name = position.partition();
         var replica = partitions.find(name);
         boolean isReadable = replica != null && !replica.isOffline();
         if (position.offset() < 0 || replica != null && isOfAnotherTopic(position, replica)) {
+            sums.skip(position);
             return;
         }
         Long watermark =
@@ -207,6 +217,7 @@ public final class Lags implements Supplier<List<Family>> {
         long behind = Math.max(0, watermark - position.offset());
         committed.add(position.offset(), labels);
         offsets.add(behind, labels);
+        sums.add(position, behind);
         if (behind == 0) {
             seconds.add(0, labels);
         } else if (isReadable) {

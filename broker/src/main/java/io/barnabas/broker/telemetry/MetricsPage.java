@@ -95,6 +95,7 @@ final class MetricsPage {
             for (var source : telemetry.sources()) {
                 read(source, () -> source.get().forEach(found -> families.add(family(found))));
             }
+            families.removeIf(family -> telemetry.isHidden(family.name));
             long omitted = PageLimit.cutFamilies(families, maxBytes);
             families.add(family(Family.gauge(
                             "barnabas_metrics_omitted",

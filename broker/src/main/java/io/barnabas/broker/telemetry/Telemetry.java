@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.barnabas.protocol.message.NodeReportResponse;
@@ -45,9 +46,11 @@ public final class Telemetry {
     private final List<MetricSource> declared = new CopyOnWriteArrayList<>();
     private final WaitingRequests waitingRequests = new WaitingRequests();
     private final Queue<Runnable> postponed = new ArrayDeque<>();
+    private volatile Predicate<String> hidden = name -> false;
 
     public Telemetry() {
         declare(waitingRequests);
+        source(new TopicSeries(this)::replication);
         declare(sink -> requests().forEach(request -> RequestSeries.list(request, sink)));
         declare(new TopicSeries(this));
     }
@@ -174,6 +177,15 @@ public final class Telemetry {
 
     void endCollecting() {
         collecting.unlock();
+    }
+
+    /** Leaves the metrics with these names out of /metrics. */
+    public void hideOnPage(Predicate<String> names) {
+        hidden = names;
+    }
+
+    boolean isHidden(String name) {
+        return hidden.test(name);
     }
 
     List<Supplier<List<Family>>> sources() {

@@ -26,9 +26,20 @@ record TopicSeries(Telemetry telemetry) implements MetricSource {
         }
     }
 
+    /** Under Kafka's names, these would double the sums of dashboards, because Kafka has only the totals. */
+    List<Family> replication() {
+        var in = Family.untyped("barnabas_replication_bytes_in_total", "Bytes copied from leaders", "topic");
+        var out = Family.untyped("barnabas_replication_bytes_out_total", "Bytes sent to followers", "topic");
+        for (var topic : telemetry.topics()) {
+            in.add((double) topic.value(Count.REPLICATION_BYTES_IN), topic.topic());
+            out.add((double) topic.value(Count.REPLICATION_BYTES_OUT), topic.topic());
+        }
+        return List.of(in, out);
+    }
+
     /** As in Kafka, a topic gets a bean when it has something to count. */
     private static boolean exists(TopicTelemetry topic, Count count, boolean isPage) {
         boolean hasCounted = topic.value(count) > 0;
-        return isPage ? hasCounted || !count.isOfShareGroups() : hasCounted && count.isByTopic();
+        return count.isByTopic() && (hasCounted || (isPage && !count.isOfShareGroups()));
     }
 }

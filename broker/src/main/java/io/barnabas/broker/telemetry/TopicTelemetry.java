@@ -2,6 +2,8 @@ package io.barnabas.broker.telemetry;
 
 import java.util.concurrent.atomic.LongAdder;
 
+import io.barnabas.protocol.ErrorCode;
+
 /** Counters of one topic (kafka.server:type=BrokerTopicMetrics). Any thread, lock-free. */
 public final class TopicTelemetry {
 
@@ -66,11 +68,18 @@ public final class TopicTelemetry {
         add(Count.PRODUCE_REQUESTS, 1);
     }
 
-    /** Counts one refused partition of a produce request. */
-    public void appendFailed(long sizeBytes) {
-        add(Count.BYTES_REJECTED, sizeBytes);
+    /** Counts one refused partition of a produce request. As in Kafka, only too large a batch has rejected bytes. */
+    public void appendFailed(ErrorCode error, long sizeBytes) {
+        add(Count.BYTES_REJECTED, error == ErrorCode.MESSAGE_TOO_LARGE ? sizeBytes : 0);
         add(Count.PRODUCE_REQUESTS, 1);
-        add(Count.FAILED_PRODUCE_REQUESTS, 1);
+        add(Count.FAILED_PRODUCE_REQUESTS, isLeaderChange(error) ? 0 : 1);
+    }
+
+    /** Every rolling restart causes these errors, and must not fire the alerts on failed requests. */
+    private static boolean isLeaderChange(ErrorCode error) {
+        return error == ErrorCode.NOT_LEADER_OR_FOLLOWER
+                || error == ErrorCode.FENCED_LEADER_EPOCH
+                || error == ErrorCode.UNKNOWN_LEADER_EPOCH;
     }
 
     /** Counts one partition in the response to a consumer's fetch. */
@@ -79,9 +88,9 @@ public final class TopicTelemetry {
         add(Count.FETCH_REQUESTS, 1);
     }
 
-    public void fetchFailed() {
+    public void fetchFailed(ErrorCode error) {
         add(Count.FETCH_REQUESTS, 1);
-        add(Count.FAILED_FETCH_REQUESTS, 1);
+        add(Count.FAILED_FETCH_REQUESTS, isLeaderChange(error) ? 0 : 1);
     }
 
     /** Counts one partition of a ShareFetch request. */

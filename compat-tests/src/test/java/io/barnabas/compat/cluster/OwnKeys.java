@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 public final class OwnKeys {
     public static final Set<String> NAMES = Set.of(
             "admin.listeners",
+            "admin.metrics.kafka.exporter.enable",
             "admin.metrics.token",
             "plugin.path",
             "admin.page.listener.name",

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -37,6 +38,12 @@ class ReleasedNamesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final String NEVER_RELEASED = "command barnabas no-such-command";
+    /** Series that gave a wrong result, and where their values are now. These doubled the sum of their total. */
+    private static final Map<String, String> CORRECTED = Map.of(
+            "metric kafka_server_brokertopicmetrics_replicationbytesin_total{topic}",
+            "metric barnabas_replication_bytes_in_total{topic}",
+            "metric kafka_server_brokertopicmetrics_replicationbytesout_total{topic}",
+            "metric barnabas_replication_bytes_out_total{topic}");
 
     @TempDir(factory = RoomyFolder.class)
     private Path folder;
@@ -45,6 +52,8 @@ class ReleasedNamesIT {
     @Tag("slow")
     void noReleasedNameIsGone() throws Exception {
         var released = listed(List.of(Released.values()));
+        released.removeAll(CORRECTED.keySet());
+        released.addAll(CORRECTED.values());
         var tried = new TreeSet<>(released);
         tried.add(NEVER_RELEASED);
         var found = names(Build.in(Build.SOURCES), Released.newest(), tried, released);

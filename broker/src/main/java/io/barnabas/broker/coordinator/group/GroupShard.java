@@ -3,6 +3,7 @@ package io.barnabas.broker.coordinator.group;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -460,20 +461,25 @@ public final class GroupShard implements Shard {
      */
     public OffsetPage committedAfter(String afterGroupId, int limit, int most) {
         var found = new ArrayList<OffsetPage.Position>();
+        var members = new TreeMap<String, Integer>();
         String last = afterGroupId;
         int seen = 0;
         for (String id : groups.idsAfter(afterGroupId)) {
             if (Math.max(found.size(), seen++) >= limit) {
-                return new OffsetPage(found, last);
+                return new OffsetPage(found, members, last);
             }
             last = id;
+            var group = groups.find(id);
+            if (group != null && group.keepsOffsets()) {
+                members.put(id, group.size());
+            }
             store.forEach(id, (partition, offset) -> {
                 if (found.size() < most) {
                     found.add(new OffsetPage.Position(id, partition, offset.topicId(), offset.offset()));
                 }
             });
         }
-        return new OffsetPage(found, null);
+        return new OffsetPage(found, members, null);
     }
 
     /** Groups as of the last decision. The caller may send them only once that decision is committed. */

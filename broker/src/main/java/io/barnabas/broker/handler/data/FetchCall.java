@@ -291,7 +291,7 @@ final class FetchCall implements Waiters.Waiter {
         }
         var telemetry = fetched.partition().telemetry();
         if (fetched.failed()) {
-            telemetry.fetchFailed();
+            telemetry.fetchFailed(ErrorCode.of(fetched.data().errorCode()));
         } else if (limits.fetcher().isFollower()) {
             telemetry.replicatedOut(fetched.sizeBytes());
             reader.copied(fetched);

@@ -115,7 +115,7 @@ final class ProduceAppend implements Runnable, Completion {
 
     private void count(AppendResult.Rejected rejected, int sizeBytes) {
         var telemetry = partition.telemetry();
-        telemetry.appendFailed(sizeBytes);
+        telemetry.appendFailed(rejected.error(), sizeBytes);
         telemetry.recordsWithoutKey(
                 rejected.recordErrors().stream().filter(RecordError::lacksKey).count());
         switch (rejected.defect()) {

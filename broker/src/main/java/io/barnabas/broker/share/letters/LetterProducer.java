@@ -53,7 +53,7 @@ public final class LetterProducer {
             var result = partition.append(
                     batch.bytes(), AppendOrigin.CLIENT, true, partition.clock().nowMs(), done::complete);
             if (result instanceof AppendResult.Rejected rejected) {
-                partition.telemetry().appendFailed(sizeBytes);
+                partition.telemetry().appendFailed(rejected.error(), sizeBytes);
                 done.complete(rejected.error());
             } else {
                 partition.telemetry().appended(batch.count(), sizeBytes);

@@ -1,6 +1,9 @@
 package io.barnabas.broker.coordinator.group.offsets;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
@@ -8,11 +11,13 @@ import io.barnabas.protocol.Uuid;
 /**
  * Committed offsets of some of a shard's groups. Immutable.
  *
+ * @param members how many members each group on this page has, if it can commit offsets
  * @param lastGroupId the last group on this page, with which to ask for the next page; null if this is the last page
  */
-public record OffsetPage(List<Position> positions, String lastGroupId) {
+public record OffsetPage(List<Position> positions, Map<String, Integer> members, String lastGroupId) {
     public OffsetPage {
         positions = List.copyOf(positions);
+        members = Collections.unmodifiableMap(new TreeMap<>(members));
     }
 
     /**
