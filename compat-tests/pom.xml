@@ -128,6 +128,25 @@
             </configuration>
           </execution>
           <execution>
+            <!-- ExporterAgent runs it in the JVM of a broker. -->
+            <id>agents</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/agents</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.prometheus.jmx</groupId>
+                  <artifactId>jmx_prometheus_javaagent</artifactId>
+                  <version>1.0.1</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Kafka Connect and MirrorMaker, which run in their own JVMs. -->
             <id>connect</id>
             <phase>process-test-classes</phase>

@@ -92,6 +92,7 @@ public final class Bench {
         }
         overTls();
         var ofAcls = new ManyAcls(home, rounds, scale, warmUp).run(this::isWanted);
+        var ofAgent = new AgentScrapes(home, rounds, scale, baseline).run(this::isWanted, figures);
         clusters();
         var ofBacklogs = new Migration(home, rounds, scale, warmUp, baseline).run(this::isWanted, figures);
         fresh("cold-start", FreshStart::coldStart, 1);
@@ -106,7 +107,7 @@ public final class Bench {
         int limitMib = scale < 1 ? QUICK_MEMORY_LIMIT_MIB : MEMORY_LIMIT_MIB;
         fresh("backlog", (product, folder, into) -> Backlog.run(product, folder, into, warmUp, limitMib), 0);
         System.out.println();
-        var all = List.of(figures, ofAcls, ofBacklogs);
+        var all = List.of(figures, ofAcls, ofAgent, ofBacklogs);
         all.stream().filter(some -> !some.isEmpty()).forEach(some -> System.out.print(some.table()));
         var json = new ObjectMapper().createObjectNode();
         all.forEach(some -> json.setAll(some.json()));

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.barnabas.compat.cluster.ChildBroker;
+import io.barnabas.compat.cluster.ExporterAgent;
 import io.barnabas.compat.cluster.Product;
 import io.barnabas.compat.mirror.Side;
 import io.barnabas.harness.TestProcesses;
@@ -53,6 +54,14 @@ final class Contender implements AutoCloseable {
     static Contender started(Product product, Path home, BenchTls tls) throws IOException {
         var nodes = prepared(product, home).nodes;
         var contender = new Contender(nodes, tls.addListener(nodes.get(0)));
+        contender.start();
+        return contender;
+    }
+
+    /** Starts a broker in which an agent runs. */
+    static Contender started(Product product, Path home, ExporterAgent agent) throws IOException {
+        var contender = prepared(product, home);
+        agent.addTo(contender.nodes.get(0));
         contender.start();
         return contender;
     }

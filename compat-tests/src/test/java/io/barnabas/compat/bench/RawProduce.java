@@ -90,6 +90,11 @@ final class RawProduce implements Load {
         return new RawProduce("produce-spread-" + partitions, 1, 1024, requests, 2, partitions, 5, Map.of());
     }
 
+    /** Like {@link #spread}, with records of 100 B, so that a long run does not fill the disk. */
+    static RawProduce smallSpread(String name, int partitions, int requests) {
+        return new RawProduce(name, 1, 100, requests, 2, partitions, 5, Map.of());
+    }
+
     /** Fills an existing topic. */
     static RawProduce filling(String topic, int partitions, int requests) {
         return new RawProduce(topic, 256, 1024, requests, 2, partitions, 5, Map.of());

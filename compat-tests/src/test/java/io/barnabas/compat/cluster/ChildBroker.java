@@ -90,7 +90,7 @@ public final class ChildBroker implements AutoCloseable {
     private ChildBroker(Product product, Path home, List<String> jvmOptions) throws IOException {
         this.product = product;
         this.home = Files.createDirectories(home);
-        this.jvmOptions = jvmOptions;
+        this.jvmOptions = new ArrayList<>(jvmOptions);
         var ports = FreePorts.take(2);
         port = ports.get(0);
         controllerPort = ports.get(1);
@@ -317,6 +317,10 @@ public final class ChildBroker implements AutoCloseable {
 
     public long pid() {
         return process.pid();
+    }
+
+    void addJvmOption(String option) {
+        jvmOptions.add(option);
     }
 
     /** Limits the open files of the broker from its next start on, like {@code ulimit -n}. */
