@@ -118,6 +118,10 @@ final class Log4jSettings {
     private void addLevel(String logger, String levelAndAppenders) {
         var name = bare(logger).isEmpty() ? Logging.ROOT : bare(logger);
         var level = bare(levelAndAppenders.split(",", 2)[0]).toUpperCase(Locale.ROOT);
+        if (level.contains("${")) {
+            ignored.add("the level of " + name + ", because its variable has no value");
+            return;
+        }
         switch (level) {
             case "" -> {}
             case "INHERITED", "NULL" -> levels.remove(name);

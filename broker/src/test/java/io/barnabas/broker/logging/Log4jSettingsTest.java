@@ -95,7 +95,10 @@ class Log4jSettingsTest {
         assertUnusable("a.json", "{\"a\": [", "JSON in line 1");
         assertUnusable("a.xml", "<a>".repeat(10_000), "XML in line 1");
         assertUnusable("a.properties", "#".repeat(Log4jFile.MAX_BYTES + 1), "more than 1048576 bytes");
-        assertUnusable("a.properties", "a=${a}\nlog4j.rootLogger=${a}", "the level of root");
+        assertUnusable(
+                "a.properties",
+                "a=${a}\nlog4j.rootLogger=${a}",
+                "the level of root, because its variable has no value");
         var other = Files.writeString(dir.resolve("other"), "WARN");
         assertUnusable(
                 "a.xml",

@@ -252,7 +252,8 @@ class ImageIT {
                 .withEnv("KAFKA_JMX_PORT", "9101")
                 .withEnv("KAFKA_JMX_HOSTNAME", "localhost")
                 .withEnv("KAFKA_LOG4J_ROOT_LOGLEVEL", "WARN")
-                .withEnv("EXTRA_ARGS", "--add-modules=java.instrument,java.net.http,java.sql,java.xml")
+                .withEnv("EXTRA_ARGS", "-javaagent:/tmp/agent.jar --add-modules=java.net.http,java.sql,java.xml")
+                .withCopyToContainer(Transferable.of(IntrospectingAgent.jar()), "/tmp/agent.jar")
                 .withCopyToContainer(
                         Transferable.of(
                                 "Configuration: {Loggers: {Logger: {name: kafka.request.logger, level: DEBUG}}}"),
@@ -262,6 +263,7 @@ class ImageIT {
                     0,
                     container.execInContainer("nc", "-z", "localhost", "9101").getExitCode());
             assertFalse(container.getLogs().contains("is starting on Java"), container::getLogs);
+            assertTrue(container.getLogs().contains("The agent found the property message"), container::getLogs);
             var logged = container.execInContainer(
                     "timeout",
                     "60",
