@@ -54,6 +54,7 @@ import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.MutationCall;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.security.principal.ForwardedPrincipals;
 import io.barnabas.metadata.controller.Controller;
 import io.barnabas.metadata.quorum.Quorum;
 import io.barnabas.protocol.wire.ApiMessage;
@@ -82,6 +83,7 @@ final class ControllerHandlers {
             QuorumMember self,
             Clock clock,
             Authorizer authorizer,
+            ForwardedPrincipals principals,
             Consumer<RequestContext> onNode,
             Handler<?>... ofQuorum) {
         var handlers = new ArrayList<Handler<?>>();
@@ -132,7 +134,8 @@ final class ControllerHandlers {
         var ofClients = new HandlerRegistry(handlers, authorizer);
         handlers.add(new ForwardToControllerHandler(
                 new LocalControllerChannel(ofClients, () -> controller.image().index()),
-                () -> controller.image().history()));
+                () -> controller.image().history(),
+                principals));
         return new HandlerRegistry(handlers, authorizer);
     }
 

@@ -51,6 +51,7 @@ import io.barnabas.broker.network.peer.PeerConnections;
 import io.barnabas.broker.network.peer.PeerSettings;
 import io.barnabas.broker.request.FailureLog;
 import io.barnabas.broker.request.Handler;
+import io.barnabas.broker.security.principal.ForwardedPrincipals;
 import io.barnabas.broker.telemetry.CheckResult;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.time.WheelTimer;
@@ -164,6 +165,7 @@ final class ControllerServer implements ControlPlane {
                 self,
                 Clock.SYSTEM,
                 security.authorizer(),
+                new ForwardedPrincipals(security.guards().logins().builders(), timer),
                 watches::connected,
                 ofQuorum(self, transport, identity.clusterId(), timer));
         var local = new LocalControllerChannel(

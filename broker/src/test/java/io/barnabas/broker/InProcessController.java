@@ -17,6 +17,7 @@ import io.barnabas.broker.handler.controller.ChangePolicies;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
+import io.barnabas.broker.security.principal.ForwardedPrincipals;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.controller.CommittedMetadata;
 import io.barnabas.metadata.controller.Controller;
@@ -88,6 +89,7 @@ public final class InProcessController {
                 self,
                 clock,
                 Authorizer.ALLOW_ALL,
+                ForwardedPrincipals.NONE,
                 context -> {},
                 ofQuorum);
     }

@@ -315,7 +315,7 @@ public final class BrokerConfig {
         return enforcesAcls() || !isAllPlaintext();
     }
 
-    /** Whether all clients of this node are User:ANONYMOUS. */
+    /** Whether no listener of this node has TLS or SASL. */
     public boolean isAllPlaintext() {
         return listeners().stream().allMatch(listener -> listener.protocol() == SecurityProtocol.PLAINTEXT);
     }

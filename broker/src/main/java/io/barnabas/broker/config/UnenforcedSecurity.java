@@ -2,7 +2,6 @@ package io.barnabas.broker.config;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,7 +17,6 @@ public final class UnenforcedSecurity {
 
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-    private static final String PRINCIPALS = "principal.builder.class";
 
     private UnenforcedSecurity() {}
 
@@ -58,9 +56,9 @@ public final class UnenforcedSecurity {
         if (!authorizer(config).isEmpty() && !AclRules.KAFKA_AUTHORIZERS.contains(authorizer(config))) {
             found.add(AUTHORIZER + "=" + authorizer(config) + " (it has the rules of " + STANDARD + " only)");
         }
-        principalBuilders(config)
-                .forEach(key -> found.add(key + " (ssl.principal.mapping.rules and"
-                        + " sasl.kerberos.principal.to.local.rules can replace most such classes)"));
+        ListenerPlugins.ignoredBuilders(config)
+                .forEach(key ->
+                        found.add(key + " (a principal builder is loaded only from the node's file, at the start)"));
         addIfSet(
                 config,
                 "client.quota.callback.class",
@@ -71,17 +69,6 @@ public final class UnenforcedSecurity {
 
     private static String authorizer(BrokerConfig config) {
         return config.text(AUTHORIZER).orElse("").trim();
-    }
-
-    /** The keys that set a principal builder, for all listeners or for one of the configured listeners. */
-    private static Stream<String> principalBuilders(BrokerConfig config) {
-        var definition = ConfigTable.BROKER.get(PRINCIPALS);
-        var ofListeners = config.listeners().stream()
-                .map(listener -> "listener.name." + listener.name().toLowerCase(Locale.ROOT) + "." + PRINCIPALS);
-        return Stream.concat(Stream.of(PRINCIPALS), ofListeners).filter(key -> {
-            var text = config.layers().text(key);
-            return text != null && !text.isBlank() && definition.differsFromDefault(text);
-        });
     }
 
     private static void addIfSet(BrokerConfig config, String key, String consequence, List<String> found) {

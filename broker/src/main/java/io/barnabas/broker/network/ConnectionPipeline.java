@@ -1,6 +1,7 @@
 package io.barnabas.broker.network;
 
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 import io.barnabas.broker.network.admission.AddressGate;
 import io.barnabas.broker.network.admission.ConnectionAdmission;
@@ -43,11 +44,10 @@ record ConnectionPipeline(
         var gate = secured == null || !secured.protocol().usesSasl()
                 ? null
                 : new LoginGate(secured, registry, connection, loginThread, closings, responses);
+        var builder = gate == null ? guards.logins().builders().ofListener(connection.listenerName()) : null;
+        var naming = builder == null ? null : new PrincipalGate(builder, connection, closings);
         var frames = new FrameDecoder(
-                settings.requestMaxBytes(),
-                limits.memory(),
-                gate == null ? responses::takesMore : () -> gate.takesMore() && responses.takesMore(),
-                closings);
+                settings.requestMaxBytes(), limits.memory(), takesMore(gate, naming, responses), closings);
         var role = limits.roleOf(connection.listenerName());
         var admission = new ConnectionAdmission(limits.count(), connection, role, secured != null, closings, () -> {
             frames.use(limits.ofNodes().frames());
@@ -80,7 +80,17 @@ record ConnectionPipeline(
         if (gate != null) {
             gate.behind(admission, stranger, frames);
             pipeline.addLast(gate);
+        } else if (naming != null) {
+            pipeline.addLast(naming);
         }
         pipeline.addLast(new RequestDecoder(registry, connection, admission, closings), responses);
+    }
+
+    /** A connection has at most one of the gates. */
+    private static BooleanSupplier takesMore(LoginGate gate, PrincipalGate naming, ResponseSequencer responses) {
+        if (gate != null) {
+            return () -> gate.takesMore() && responses.takesMore();
+        }
+        return naming == null ? responses::takesMore : () -> naming.takesMore() && responses.takesMore();
     }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.barnabas.broker.network.admission.ConnectionAdmission;
 import io.barnabas.broker.network.admission.PreAuthHandler;
+import io.barnabas.broker.pool.AddressGroups;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.security.sasl.SaslAuthenticator;
@@ -140,10 +141,30 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
             act(new SaslReply.Violation(explainSize(sizeBytes)));
             return;
         }
-        var current = login == null ? new SaslAuthenticator(listener, registry, connection, session) : login;
+        var current = login == null
+                ? new SaslAuthenticator(
+                        listener, registry, connection, LoginPluginCalls.tlsOf(context.channel()), session)
+                : login;
         login = current;
         // Responses keep the order of the requests, also when a client logs in again.
-        responses.whenAnswered(() -> loginThread.execute(() -> ask(current, bytes)));
+        responses.whenAnswered(() -> submit(current, bytes));
+    }
+
+    private void submit(SaslAuthenticator current, byte[] frame) {
+        var threads = current.pluginThreads();
+        if (threads == null) {
+            loginThread.execute(() -> ask(current, frame));
+            return;
+        }
+        var owner = session == null
+                ? AddressGroups.of(connection.clientAddress())
+                : session.principal().text();
+        // After a failure the login is not closed, because the plugin's thread may still use it.
+        LoginPluginCalls.await(
+                context.channel(),
+                threads.call(owner, () -> replyOf(current, frame)),
+                this::act,
+                why -> refuse(new SaslReply.Refused(null, why)));
     }
 
     /** Runs on the thread for logins. */

@@ -60,7 +60,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
             return;
         }
         try {
-            identify();
+            identify(context.pipeline().get(PrincipalGate.class) != null);
         } catch (SSLException | CertificateException e) {
             fail(context, e);
             context.channel().close();
@@ -78,7 +78,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         context.fireUserEventTriggered(new SslHandshakeCompletionEvent(cause));
     }
 
-    private void identify() throws SSLException, CertificateException {
+    /** @param hasBuilder if so, the name only serves to share the connections, and no request is handled with it */
+    private void identify(boolean hasBuilder) throws SSLException, CertificateException {
         var shown = certificate();
         if (shown.isEmpty()) {
             return;
@@ -89,10 +90,12 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         }
         if (material.listener().protocol() == SecurityProtocol.SSL) {
             var subject = shown.get().getSubjectX500Principal().getName();
-            var user = material.principalRules()
-                    .userOf(subject)
-                    .orElseThrow(() ->
-                            new SSLHandshakeException("no rule of ssl.principal.mapping.rules applies to " + subject));
+            var user = hasBuilder
+                    ? subject
+                    : material.principalRules()
+                            .userOf(subject)
+                            .orElseThrow(() -> new SSLHandshakeException(
+                                    "no rule of ssl.principal.mapping.rules applies to " + subject));
             connection.authenticatedAs(ClientPrincipal.user(user, ClientPrincipal.Proof.CREDENTIALS));
         }
     }

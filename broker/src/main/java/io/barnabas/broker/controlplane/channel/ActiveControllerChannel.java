@@ -96,6 +96,11 @@ public final class ActiveControllerChannel implements ControllerChannel {
 
     @Override
     public CompletionStage<Answer> ask(RequestContext context, ApiMessage request) {
+        if (!ForwardedClient.canWrite(context)) {
+            return CompletableFuture.failedFuture(new ApiException(
+                    ErrorCode.UNKNOWN_SERVER_ERROR,
+                    "The principal builder cannot serialize the client's principal for the controller."));
+        }
         var call = new Call(context, request);
         call.send();
         return call.answer;

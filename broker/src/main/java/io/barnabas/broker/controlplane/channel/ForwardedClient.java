@@ -19,9 +19,17 @@ public final class ForwardedClient {
 
     private ForwardedClient() {}
 
+    /** False if the client's principal builder has failed to serialize its principal. */
+    static boolean canWrite(RequestContext client) {
+        var built = client.principal().built();
+        return built == null || built.serialized().isPresent();
+    }
+
     static ForwardToControllerRequest write(RequestContext client, ForwardToControllerRequest envelope) {
+        var built = client.principal().built();
         return envelope.principal(client.isOfNode() ? null : client.principal().text())
                 .proof((byte) PROOFS.indexOf(client.principal().proof()))
+                .builtPrincipal(built == null ? null : built.serialized().orElseThrow())
                 .clientId(client.clientId())
                 .clientAddress(client.clientAddress().getAddress());
     }

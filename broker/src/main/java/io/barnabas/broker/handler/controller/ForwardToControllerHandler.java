@@ -15,6 +15,7 @@ import io.barnabas.broker.request.AclsNotLoaded;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.security.principal.ForwardedPrincipals;
 import io.barnabas.metadata.controller.ControllerException;
 import io.barnabas.metadata.image.MetadataHistory;
 import io.barnabas.protocol.ApiException;
@@ -34,12 +35,14 @@ import io.barnabas.protocol.wire.WireWriter;
 public final class ForwardToControllerHandler extends AbstractHandler<ForwardToControllerRequest> {
     private final ControllerChannel controller;
     private final Supplier<MetadataHistory> history;
+    private final ForwardedPrincipals principals;
 
     /**
      * @param controller the controller of this node, active or not
      * @param history of the committed metadata of this node
      */
-    public ForwardToControllerHandler(ControllerChannel controller, Supplier<MetadataHistory> history) {
+    public ForwardToControllerHandler(
+            ControllerChannel controller, Supplier<MetadataHistory> history, ForwardedPrincipals principals) {
         super(
                 ApiKey.FORWARD_TO_CONTROLLER,
                 Access.cluster(AclOperation.CLUSTER_ACTION),
@@ -47,6 +50,7 @@ public final class ForwardToControllerHandler extends AbstractHandler<ForwardToC
                 Ordering.OVERLAPPING);
         this.controller = controller;
         this.history = history;
+        this.principals = principals;
     }
 
     @Override
@@ -67,9 +71,18 @@ public final class ForwardToControllerHandler extends AbstractHandler<ForwardToC
                 .orElseThrow(() -> new ApiException(
                         ErrorCode.UNSUPPORTED_VERSION, "There is no API " + envelope.requestApiKey() + " v" + version));
         ApiMessage request = api.readRequest(new WireReader(ByteBuffer.wrap(envelope.request())), version);
-        return controller
-                .ask(ForwardedClient.read(context, envelope, api), request)
+        return ask(ForwardedClient.read(context, envelope, api), envelope.builtPrincipal(), request)
                 .handle((answer, failure) -> failure == null ? response(answer, version) : refusal(failure));
+    }
+
+    private CompletionStage<ControllerChannel.Answer> ask(RequestContext client, byte[] built, ApiMessage request) {
+        if (built == null || client.isOfNode()) {
+            return controller.ask(client, request);
+        }
+        return principals.read(client.listenerName(), client.principal(), built).thenCompose(principal -> {
+            client.connection().authenticatedAs(principal);
+            return controller.ask(client, request);
+        });
     }
 
     private static ForwardToControllerResponse response(ControllerChannel.Answer answer, short version) {

@@ -48,6 +48,11 @@ final class PeerLogin implements AutoCloseable {
                 ClientMechanisms.userOf(mechanism, jaas));
     }
 
+    /** With a mechanism that gets its credentials by itself. */
+    static PeerLogin by(ClientMechanism mechanism) {
+        return new PeerLogin(mechanism, Optional.empty());
+    }
+
     /** For a node that runs without credentials, because it may never meet another one. Each login fails. */
     static PeerLogin lacking(String name, String why) {
         var mechanism = new ClientMechanism() {

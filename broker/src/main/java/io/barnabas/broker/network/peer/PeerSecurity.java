@@ -11,6 +11,7 @@ import io.barnabas.broker.config.TlsListener.ClientCertificates;
 import io.barnabas.broker.network.tls.NodeTls;
 import io.barnabas.broker.network.tls.SourceTls;
 import io.barnabas.broker.request.ClientPrincipal;
+import io.barnabas.broker.security.sasl.foreign.ForeignTokenLogin;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import org.slf4j.Logger;
@@ -104,7 +105,9 @@ public final class PeerSecurity implements AutoCloseable {
                     + settings.nameOf(ENABLED_KEY) + " does not have it. Set " + key + " to one of " + enabled + ".");
         }
         try {
-            return PeerLogin.of(settings, listener, mechanism);
+            return ForeignTokenLogin.of(config, listener, mechanism)
+                    .map(PeerLogin::by)
+                    .orElseGet(() -> PeerLogin.of(settings, listener, mechanism));
         } catch (SettingsException e) {
             var why = "This node cannot log in to other nodes on the listener " + listener + " (" + key + "="
                     + mechanism + "). " + e.getMessage();

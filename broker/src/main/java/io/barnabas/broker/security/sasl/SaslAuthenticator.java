@@ -6,13 +6,18 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import javax.net.ssl.SSLSession;
+
 import io.barnabas.broker.client.security.KerberosSupport;
+import io.barnabas.broker.plugin.PluginException;
+import io.barnabas.broker.plugin.PluginThreads;
 import io.barnabas.broker.request.ApiVersionsResponder;
 import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Handler;
 import io.barnabas.broker.request.HandlerRegistry;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.security.sasl.mechanism.PluginRefusals;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Challenge;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Dialog;
 import io.barnabas.broker.security.sasl.mechanism.ServerMechanism.Refusal;
@@ -56,6 +61,7 @@ public final class SaslAuthenticator implements AutoCloseable {
     private final SecuredListener listener;
     private final HandlerRegistry registry;
     private final Connection connection;
+    private final Optional<SSLSession> tls;
     private final SaslSession previous;
     private State state = State.VERSIONS_OR_HANDSHAKE;
     private int frames;
@@ -66,11 +72,21 @@ public final class SaslAuthenticator implements AutoCloseable {
 
     /** Takes null for the previous session at the first login of a connection. */
     public SaslAuthenticator(
-            SecuredListener listener, HandlerRegistry registry, Connection connection, SaslSession previous) {
+            SecuredListener listener,
+            HandlerRegistry registry,
+            Connection connection,
+            Optional<SSLSession> tls,
+            SaslSession previous) {
         this.listener = listener;
         this.registry = registry;
         this.connection = connection;
+        this.tls = tls;
         this.previous = previous;
+    }
+
+    /** Where the next {@link #accept} must run, because a plugin may block it; null if it asks none. */
+    public PluginThreads pluginThreads() {
+        return dialog == null ? null : listener.mechanisms().get(mechanism).pluginThreads();
     }
 
     /** Takes the next frame, without its size. Any reply but {@link SaslReply.More} ends the login. */
@@ -206,14 +222,40 @@ public final class SaslAuthenticator implements AutoCloseable {
 
     private Step step(byte[] token) {
         var step = dialog.accept(token);
-        if (previous != null
-                && step instanceof Success success
-                && !success.principal().text().equals(previous.principal().text())) {
+        try {
+            return step instanceof Success success ? unlessChanged(built(success)) : step;
+        } catch (PluginException e) {
+            // At a first login, Kafka asks the builder only after its response, and so never sends the text.
+            var refusal = PluginRefusals.of(e);
+            return new Refusal(previous == null ? null : refusal.message(), "principal builder: " + refusal.reason());
+        }
+    }
+
+    private Success built(Success success) {
+        if (listener.builder() == null) {
+            return success;
+        }
+        var principal = listener.builder()
+                .afterSasl(
+                        connection.clientAddress(),
+                        tls,
+                        dialog.server().orElseThrow(),
+                        success.principal().proof());
+        return new Success(success.bytes(), principal, success.expiresAtMs());
+    }
+
+    private boolean isAsBefore(ClientPrincipal principal) {
+        return principal.text().equals(previous.principal().text())
+                && (listener.builder() == null || listener.builder().areEqual(previous.principal(), principal));
+    }
+
+    private Step unlessChanged(Success success) {
+        if (previous != null && !isAsBefore(success.principal())) {
             return Refusal.saying("Cannot change principals during re-authentication from "
                     + previous.principal().text().replaceFirst(":", ".") + ": "
                     + success.principal().text().replaceFirst(":", "."));
         }
-        return step;
+        return success;
     }
 
     private String message(Refusal refusal) {

@@ -3,9 +3,12 @@ package io.barnabas.broker.security.sasl;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
 import io.barnabas.broker.config.SecurityProtocol;
+import io.barnabas.broker.plugin.PluginException;
+import io.barnabas.broker.security.principal.PrincipalBuilders;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -14,14 +17,17 @@ import org.slf4j.LoggerFactory;
 
 /** How clients log in on the listeners of a node. Any thread. */
 public final class SaslListeners implements AutoCloseable {
-    /** For a node whose listeners are all PLAINTEXT. */
-    public static final SaslListeners NONE = new SaslListeners();
+    /** For a node whose listeners are all PLAINTEXT, and have no principal builder. */
+    public static final SaslListeners NONE = new SaslListeners(PrincipalBuilders.NONE);
 
     private final Map<String, SecuredListener> listeners = new HashMap<>();
+    private final PrincipalBuilders builders;
     private ServerMechanisms mechanisms;
     private volatile MetadataImage image;
 
-    private SaslListeners() {}
+    private SaslListeners(PrincipalBuilders builders) {
+        this.builders = builders;
+    }
 
     /**
      * Reads the settings of all listeners, and logs warnings about them.
@@ -32,17 +38,18 @@ public final class SaslListeners implements AutoCloseable {
         var secured = config.listeners().stream()
                 .filter(listener -> listener.protocol() != SecurityProtocol.PLAINTEXT)
                 .toList();
-        if (secured.isEmpty()) {
+        var builders = PrincipalBuilders.of(config);
+        if (secured.isEmpty() && builders.isEmpty()) {
             return NONE;
         }
-        var logins = new SaslListeners();
+        var logins = new SaslListeners(builders);
         logins.mechanisms = new ServerMechanisms(
                 config, () -> logins.image, clock, LoggerFactory.getLogger(SaslListeners.class)::warn);
         try {
             secured.forEach(listener -> logins.add(listener, config, telemetry, clock));
         } catch (RuntimeException e) {
             logins.close();
-            throw e;
+            throw e instanceof PluginException ? new SettingsException(e.getMessage(), e) : e;
         }
         return logins;
     }
@@ -57,6 +64,7 @@ public final class SaslListeners implements AutoCloseable {
                 new SecuredListener(
                         listener.protocol(),
                         listener.protocol().usesSasl() ? mechanisms.of(listener) : Map.of(),
+                        builders.ofListener(listener.name()),
                         // Kafka takes -1 for no limit.
                         (int) (maxFrameBytes < 0 ? maxRequestBytes : Math.min(maxFrameBytes, maxRequestBytes)),
                         config.intValue("connection.failed.authentication.delay.ms"),
@@ -67,6 +75,10 @@ public final class SaslListeners implements AutoCloseable {
     /** Whether all listeners are PLAINTEXT. */
     public boolean isEmpty() {
         return listeners.isEmpty();
+    }
+
+    public PrincipalBuilders builders() {
+        return builders;
     }
 
     /** Null for a PLAINTEXT listener. */
@@ -83,6 +95,7 @@ public final class SaslListeners implements AutoCloseable {
 
     @Override
     public void close() {
+        builders.close();
         if (mechanisms != null) {
             mechanisms.close();
         }

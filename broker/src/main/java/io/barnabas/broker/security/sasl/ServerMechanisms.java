@@ -15,7 +15,9 @@ import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.client.security.SettingsException;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.config.Listener;
+import io.barnabas.broker.security.principal.LoginPluginLimits;
 import io.barnabas.broker.security.sasl.SecuredListener.Offer;
+import io.barnabas.broker.security.sasl.foreign.ForeignMechanisms;
 import io.barnabas.broker.security.sasl.kerberos.KerberosServer;
 import io.barnabas.broker.security.sasl.mechanism.PlainServer;
 import io.barnabas.broker.security.sasl.mechanism.ScramServer;
@@ -36,10 +38,6 @@ final class ServerMechanisms implements AutoCloseable {
 
     /** The classes that Kafka uses for PLAIN and SCRAM if a key is not set. Any other could have rules of its own. */
     private static final Map<String, Set<String>> CLASSES = Map.of(
-            HANDLER,
-            Set.of(
-                    KAFKAS + "plain.internals.PlainServerCallbackHandler",
-                    KAFKAS + "scram.internals.ScramServerCallbackHandler"),
             "sasl.login.class",
             Set.of(KAFKAS + "authenticator.DefaultLogin"),
             "sasl.login.callback.handler.class",
@@ -49,7 +47,7 @@ final class ServerMechanisms implements AutoCloseable {
     private final Supplier<MetadataImage> metadata;
     private final Clock clock;
     private final Consumer<String> warnings;
-    private final List<ServerMechanism> created = new ArrayList<>();
+    private final List<Offer> created = new ArrayList<>();
 
     ServerMechanisms(BrokerConfig config, Supplier<MetadataImage> metadata, Clock clock, Consumer<String> warnings) {
         this.config = config;
@@ -75,21 +73,31 @@ final class ServerMechanisms implements AutoCloseable {
         var offers = new HashMap<String, Offer>();
         for (var name : names) {
             if (!offers.containsKey(name)) {
-                var server = create(listener, settings, name);
-                created.add(server);
-                offers.put(name, new Offer(server, settings.ofMechanism(name).number("connections.max.reauth.ms", 0)));
+                long maxSessionMs = settings.ofMechanism(name).number("connections.max.reauth.ms", 0);
+                var foreign = new ForeignMechanisms(config, listener, name);
+                var offer = new Offer(
+                        create(listener, settings, name, foreign),
+                        maxSessionMs,
+                        foreign.hasPlugin() ? LoginPluginLimits.threads(listener.name() + "-" + name) : null);
+                created.add(offer);
+                offers.put(name, offer);
                 warn(listener, settings.ofMechanism(name), name);
             }
         }
         return offers;
     }
 
-    private ServerMechanism create(Listener listener, SecuritySettings settings, String name) {
+    private ServerMechanism create(
+            Listener listener, SecuritySettings settings, String name, ForeignMechanisms foreign) {
         return switch (name) {
-            case PLAIN -> plain(listener, settings);
-            case "SCRAM-SHA-256", "SCRAM-SHA-512" -> scram(listener, settings, name);
-            case "OAUTHBEARER" -> OAuthServer.of(settings, listener, clock);
-            case KerberosSupport.MECHANISM -> KerberosServer.of(settings, listener);
+            case PLAIN -> plain(listener, settings, foreign);
+            case "SCRAM-SHA-256", "SCRAM-SHA-512" -> {
+                var stored = scram(listener, settings, name);
+                yield foreign.hasPlugin() ? foreign.scram(stored) : stored;
+            }
+            case "OAUTHBEARER" -> foreign.hasPlugin() ? foreign.oauth() : OAuthServer.of(settings, listener, clock);
+            case KerberosSupport.MECHANISM ->
+                foreign.hasPlugin() ? foreign.kerberos() : KerberosServer.of(settings, listener);
             default ->
                 throw new SettingsException(settings.nameOf(ENABLED) + " names " + name
                         + ", which is no SASL mechanism of Barnabas. Use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER"
@@ -97,8 +105,11 @@ final class ServerMechanisms implements AutoCloseable {
         };
     }
 
-    private ServerMechanism plain(Listener listener, SecuritySettings settings) {
-        refuseClasses(settings.ofMechanism(PLAIN), "List the users in the JAAS settings, or use SCRAM or OAUTHBEARER.");
+    private ServerMechanism plain(Listener listener, SecuritySettings settings, ForeignMechanisms foreign) {
+        refuseClasses(settings.ofMechanism(PLAIN));
+        if (foreign.hasPlugin()) {
+            return foreign.plain();
+        }
         var users = JaasLookup.ofServer(settings, listener.name(), PLAIN).optionsAfter("user_");
         if (users.isEmpty()) {
             warnings.accept("Nobody can log in with PLAIN on the listener " + listener.name()
@@ -107,8 +118,8 @@ final class ServerMechanisms implements AutoCloseable {
         return new PlainServer(users);
     }
 
-    private ServerMechanism scram(Listener listener, SecuritySettings settings, String name) {
-        refuseClasses(settings.ofMechanism(name), "Create the users with `barnabas user` or kafka-configs.sh.");
+    private ScramServer scram(Listener listener, SecuritySettings settings, String name) {
+        refuseClasses(settings.ofMechanism(name));
         // SCRAM needs no options, but this refuses a foreign login module.
         JaasLookup.findOfServer(settings, listener.name(), name);
         return new ScramServer(
@@ -120,12 +131,13 @@ final class ServerMechanisms implements AutoCloseable {
     }
 
     /** As in Kafka, these keys count only with the prefix of a listener and a mechanism. */
-    private static void refuseClasses(SecuritySettings settings, String advice) {
+    private static void refuseClasses(SecuritySettings settings) {
         CLASSES.forEach((key, known) -> settings.specificText(key)
                 .filter(name -> !known.contains(name))
                 .ifPresent(name -> {
                     throw new SettingsException(settings.specificNameOf(key) + " names " + name
-                            + ", but Barnabas cannot load classes. Remove this key. " + advice);
+                            + ", but Barnabas runs no such class for PLAIN and SCRAM. Remove this key. A class that checks clients belongs in "
+                            + settings.specificNameOf(HANDLER) + ".");
                 }));
     }
 
@@ -145,6 +157,6 @@ final class ServerMechanisms implements AutoCloseable {
 
     @Override
     public void close() {
-        created.forEach(ServerMechanism::close);
+        created.forEach(Offer::close);
     }
 }

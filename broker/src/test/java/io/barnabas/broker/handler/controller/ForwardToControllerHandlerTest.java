@@ -1,6 +1,7 @@
 package io.barnabas.broker.handler.controller;
 
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.security.principal.ForwardedPrincipals;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -15,7 +16,7 @@ class ForwardToControllerHandlerTest {
     @ParameterizedTest
     @EnumSource(names = {"UNKNOWN_SERVER_ERROR", "PRINCIPAL_DESERIALIZATION_FAILURE"})
     void aFailureDoesNotLookLikeThatOfAnEarlierRelease(ErrorCode error) {
-        var handler = new ForwardToControllerHandler(null, MetadataImage.EMPTY::history);
+        var handler = new ForwardToControllerHandler(null, MetadataImage.EMPTY::history, ForwardedPrincipals.NONE);
         var response = handler.failure(
                 RequestContext.ofNode(ApiKey.FORWARD_TO_CONTROLLER, (short) 0),
                 new ForwardToControllerRequest(),

@@ -92,7 +92,7 @@ class SaslListenersTest {
     void aSessionEndsAtTheEarlierLimit(long maxSessionMs, long expiresAtMs, Long lifetimeMs) {
         assertEquals(
                 lifetimeMs == null ? OptionalLong.empty() : OptionalLong.of(lifetimeMs),
-                new SecuredListener.Offer(null, maxSessionMs).lifetimeMs(expiresAtMs, 100));
+                new SecuredListener.Offer(null, maxSessionMs, null).lifetimeMs(expiresAtMs, 100));
     }
 
     private static SaslListeners logins(Map<String, String> overrides) {

@@ -9,6 +9,11 @@ public final class KafkaClasses {
 
     private KafkaClasses() {}
 
+    /** @param known names below {@code org.apache.kafka.common.security} */
+    public static boolean isOneOf(String name, String... known) {
+        return name.startsWith(PACKAGE) && List.of(known).contains(name.substring(PACKAGE.length()));
+    }
+
     /**
      * Returns which of the known classes a key names; empty if it is not set.
      *

@@ -13,6 +13,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class OAuthClient implements ClientMechanism {
     private static final String NAME = "OAUTHBEARER";
     private static final String URL = "sasl.oauthbearer.token.endpoint.url";
+    private static final String HANDLER = "oauthbearer.OAuthBearerLoginCallbackHandler";
+    private static final String OLD_HANDLER = "oauthbearer.secured.OAuthBearerLoginCallbackHandler";
     private static final String UNSIGNED_HANDLER =
             "oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler";
     private static final String BEARER_RETRIEVER = "oauthbearer.JwtBearerJwtRetriever";
@@ -30,17 +32,9 @@ public final class OAuthClient implements ClientMechanism {
     /** Checks the settings. The token endpoint is not asked before the first login. */
     public static ClientMechanism of(SecuritySettings settings, JaasEntry jaas) {
         var own = settings.ofMechanism(NAME);
-        KafkaClasses.named(own, "sasl.login.class", "oauthbearer.internals.OAuthBearerRefreshingLogin");
-        KafkaClasses.named(
-                own,
-                "sasl.client.callback.handler.class",
-                "oauthbearer.internals.OAuthBearerSaslClientCallbackHandler");
+        checkLoginClasses(own);
         boolean isUnsigned = KafkaClasses.named(
-                        own,
-                        "sasl.login.callback.handler.class",
-                        "oauthbearer.OAuthBearerLoginCallbackHandler",
-                        "oauthbearer.secured.OAuthBearerLoginCallbackHandler",
-                        UNSIGNED_HANDLER)
+                        own, "sasl.login.callback.handler.class", HANDLER, OLD_HANDLER, UNSIGNED_HANDLER)
                 .map(UNSIGNED_HANDLER::equals)
                 .orElse(own.text(URL).isEmpty()
                         || !jaas.optionsAfter(UnsignedTokens.PREFIX).isEmpty());
@@ -49,9 +43,27 @@ public final class OAuthClient implements ClientMechanism {
         return new OAuthClient(isUnsigned ? new UnsignedTokens(jaas) : provider(own, jaas), extensions);
     }
 
+    /** Refuses classes that would log in differently. */
+    public static void checkLoginClasses(SecuritySettings own) {
+        KafkaClasses.named(own, "sasl.login.class", "oauthbearer.internals.OAuthBearerRefreshingLogin");
+        KafkaClasses.named(
+                own,
+                "sasl.client.callback.handler.class",
+                "oauthbearer.internals.OAuthBearerSaslClientCallbackHandler");
+    }
+
+    /** Whether {@link #of} does what the login callback handler of this name does. */
+    public static boolean isKafkasHandler(String className) {
+        return KafkaClasses.isOneOf(className, HANDLER, OLD_HANDLER, UNSIGNED_HANDLER);
+    }
+
     /** Logs in with a token that somebody else has obtained. */
     public static ClientMechanism withToken(String token) {
-        return new OAuthClient(() -> token, "");
+        return withToken(token, Map.of());
+    }
+
+    public static ClientMechanism withToken(String token, Map<String, String> extensions) {
+        return new OAuthClient(() -> token, extensions(extensions));
     }
 
     private static TokenSource provider(SecuritySettings settings, JaasEntry jaas) {

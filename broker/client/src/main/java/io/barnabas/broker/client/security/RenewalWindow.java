@@ -3,8 +3,8 @@ package io.barnabas.broker.client.security;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** After which share of its lifetime a token or ticket is renewed. The jitter keeps clients from asking all at once. */
-record RenewalWindow(double factor, double jitter) {
-    static RenewalWindow of(SecuritySettings settings, String factorKey, String jitterKey) {
+public record RenewalWindow(double factor, double jitter) {
+    public static RenewalWindow of(SecuritySettings settings, String factorKey, String jitterKey) {
         return new RenewalWindow(share(settings, factorKey, 0.8), share(settings, jitterKey, 0.05));
     }
 
@@ -21,7 +21,7 @@ record RenewalWindow(double factor, double jitter) {
         throw new SettingsException(settings.nameOf(key) + " must be a number from 0 to 1.");
     }
 
-    long pointIn(long lifetimeMs) {
+    public long pointIn(long lifetimeMs) {
         double share = factor + jitter * ThreadLocalRandom.current().nextDouble();
         return (long) (lifetimeMs * Math.min(1, share));
     }

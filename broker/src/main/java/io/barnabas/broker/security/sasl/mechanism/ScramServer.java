@@ -16,6 +16,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** SASL/SCRAM (RFC 5802) for the users and the delegation tokens in the metadata. */
 public final class ScramServer implements ServerMechanism {
+    /** The limit for any message of a client. */
+    public static final int MAX_BYTES = ScramMessages.MAX_FINAL_BYTES;
+
+    static final Refusal NOT_LOADED = new Refusal(null, "this node has not loaded the SCRAM users yet");
+
     private final ScramAlgorithm scram;
     private final Supplier<MetadataImage> metadata;
     private final ScramAccounts accounts;
@@ -47,6 +52,14 @@ public final class ScramServer implements ServerMechanism {
         return new Attempt();
     }
 
+    boolean hasUsers() {
+        return metadata.get() != null;
+    }
+
+    Account account(String name, boolean isToken) {
+        return isToken ? accounts.token(metadata.get(), name, clock.nowMs()) : accounts.user(metadata.get(), name);
+    }
+
     private final class Attempt implements Dialog {
         private ScramMessages.First first;
         private String nonce;
@@ -54,32 +67,31 @@ public final class ScramServer implements ServerMechanism {
 
         @Override
         public Step accept(byte[] token) {
-            var image = metadata.get();
-            if (image == null) {
-                return new Refusal(null, "this node has not loaded the SCRAM users yet");
+            if (!hasUsers()) {
+                return NOT_LOADED;
             }
             if (first == null) {
                 return ScramMessages.first(token)
-                        .map(message -> challenge(message, image))
+                        .map(this::challenge)
                         .orElse(Refusal.invalid("its first SCRAM message is malformed or too long"));
             }
             return ScramMessages.last(token)
-                    .map(message -> verify(message, image))
+                    .map(this::verify)
                     .orElse(Refusal.invalid("its last SCRAM message is malformed or too long"));
         }
 
-        private Step challenge(ScramMessages.First message, MetadataImage image) {
+        private Step challenge(ScramMessages.First message) {
             if (!message.actsAs().equals(message.user())) {
                 return Refusal.ACTS_AS_ANOTHER;
             }
             first = message;
-            var keys = account(image).keys();
+            var keys = account(first.user(), first.isToken()).keys();
             nonce = message.nonce() + new BigInteger(1, random.get()).toString(Character.MAX_RADIX);
             challenge = "r=" + nonce + ",s=" + base64(keys.salt()) + ",i=" + keys.iterations();
             return new Challenge(UTF_8.encode(challenge));
         }
 
-        private Step verify(ScramMessages.Final message, MetadataImage image) {
+        private Step verify(ScramMessages.Final message) {
             // librdkafka before 2.6.1 puts its own nonce in front once more. Both forms end in our fresh one.
             if (!message.nonce().equals(nonce) && !message.nonce().equals(first.nonce() + nonce)) {
                 return Refusal.invalid("its last SCRAM message has another nonce");
@@ -88,7 +100,7 @@ public final class ScramServer implements ServerMechanism {
                 return Refusal.invalid("its last SCRAM message has another header than the first");
             }
             // Looked up again, so that a password stops working at once when it is removed.
-            var account = account(image);
+            var account = account(first.user(), first.isToken());
             var signed = (first.bare() + "," + challenge + "," + message.signed()).getBytes(UTF_8);
             boolean isProven = proves(message.proof(), account.keys().storedKey(), signed);
             if (account.principal() == null) {
@@ -99,12 +111,6 @@ public final class ScramServer implements ServerMechanism {
             }
             var signature = scram.hmac(account.keys().serverKey(), signed);
             return new Success(UTF_8.encode("v=" + base64(signature)), account.principal(), account.expiresAtMs());
-        }
-
-        private Account account(MetadataImage image) {
-            return first.isToken()
-                    ? accounts.token(image, first.user(), clock.nowMs())
-                    : accounts.user(image, first.user());
         }
     }
 

@@ -1,6 +1,9 @@
 package io.barnabas.broker.security.sasl.mechanism;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
+
+import javax.security.sasl.SaslServer;
 
 import io.barnabas.broker.request.ClientPrincipal;
 
@@ -12,10 +15,15 @@ public interface ServerMechanism extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** One login. It is called on a request thread, by one thread at a time. */
+    /** One login. It is called on the thread for logins or on those of a plugin, by one thread at a time. */
     interface Dialog extends AutoCloseable {
         /** Takes bytes of a client that nobody knows yet. Whatever they are, this returns a step and does not throw. */
         Step accept(byte[] token);
+
+        /** What a principal builder may ask about the login. Present after a success on a listener with a builder. */
+        default Optional<SaslServer> server() {
+            return Optional.empty();
+        }
 
         @Override
         default void close() {}

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 
 import io.barnabas.broker.client.security.JaasEntry;
 import io.barnabas.broker.client.security.JaasLookup;
@@ -21,9 +22,15 @@ import org.slf4j.LoggerFactory;
 
 /** Lets clients log in with a bearer token (RFC 7628). */
 public final class OAuthServer implements ServerMechanism {
+    public static final String VALIDATOR = "sasl.oauthbearer.jwt.validator.class";
+
     private static final Logger LOG = LoggerFactory.getLogger(OAuthServer.class);
     private static final String NAME = "OAUTHBEARER";
     private static final String HANDLER = "sasl.server.callback.handler.class";
+    private static final String DEFAULT_VALIDATOR = "oauthbearer.DefaultJwtValidator";
+    private static final String BROKER_VALIDATOR = "oauthbearer.BrokerJwtValidator";
+    private static final String SIGNED_HANDLER = "oauthbearer.OAuthBearerValidatorCallbackHandler";
+    private static final String OLD_SIGNED_HANDLER = "oauthbearer.secured.OAuthBearerValidatorCallbackHandler";
     private static final String UNSIGNED_HANDLER =
             "oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler";
     private static final byte[] ACKNOWLEDGEMENT = {1};
@@ -44,13 +51,34 @@ public final class OAuthServer implements ServerMechanism {
         var settings = listenerSettings.ofMechanism(NAME);
         var jaas = JaasLookup.findOfServer(listenerSettings, listener.name(), NAME)
                 .orElse(new JaasEntry(JaasLookup.OAUTH_MODULE, Map.of()));
+        boolean isUnsigned = kafkasHandler(settings, listener).equals(UNSIGNED_HANDLER);
+        return new OAuthServer(isUnsigned ? new UnsignedTokenCheck(jaas) : new SignedTokenCheck(settings, jaas), clock);
+    }
+
+    /** The callback handler of a mechanism's settings, unless it is one of Kafka's. */
+    public static Optional<String> usersHandler(SecuritySettings settings) {
+        return settings.specificText(HANDLER)
+                .filter(name -> !KafkaClasses.isOneOf(name, SIGNED_HANDLER, OLD_SIGNED_HANDLER, UNSIGNED_HANDLER));
+    }
+
+    /** The token validator of a mechanism's settings, unless it is one of Kafka's. */
+    public static Optional<String> usersValidator(SecuritySettings settings) {
+        return settings.text(VALIDATOR)
+                .filter(name -> !KafkaClasses.isOneOf(
+                        name, DEFAULT_VALIDATOR, BROKER_VALIDATOR, "oauthbearer.ClientJwtValidator"));
+    }
+
+    /**
+     * Which of Kafka's handlers a mechanism's settings ask for, named as for {@link KafkaClasses}.
+     *
+     * @throws SettingsException if strangers could then log in without a signature
+     */
+    public static String kafkasHandler(SecuritySettings settings, Listener listener) {
         if (wantsSignatures(settings)) {
-            KafkaClasses.named(
-                    settings,
-                    "sasl.oauthbearer.jwt.validator.class",
-                    "oauthbearer.DefaultJwtValidator",
-                    "oauthbearer.BrokerJwtValidator");
-            return new OAuthServer(new SignedTokenCheck(settings, jaas), clock);
+            if (usersValidator(settings).isEmpty()) {
+                KafkaClasses.named(settings, VALIDATOR, DEFAULT_VALIDATOR, BROKER_VALIDATOR);
+            }
+            return SIGNED_HANDLER;
         }
         if (!isLoopback(listener.host())) {
             throw new SettingsException("OAUTHBEARER on the listener " + listener.name() + " would believe unsigned"
@@ -58,25 +86,22 @@ public final class OAuthServer implements ServerMechanism {
                     + " for unsigned tokens, or bind the listener to 127.0.0.1.");
         }
         LOG.warn("The listener {} believes unsigned tokens: every local user can be anybody.", listener.name());
-        return new OAuthServer(new UnsignedTokenCheck(jaas), clock);
+        return UNSIGNED_HANDLER;
     }
 
     /** Whether OAUTHBEARER with these settings lets anybody be anybody. */
     public static boolean believesUnsignedTokens(SecuritySettings listenerSettings) {
-        return !wantsSignatures(listenerSettings.ofMechanism(NAME));
+        var settings = listenerSettings.ofMechanism(NAME);
+        return usersHandler(settings).isEmpty() && !wantsSignatures(settings);
     }
 
     /** Without the handler's class, Kafka ignores the keys and believes unsigned tokens. Nobody can want that. */
     private static boolean wantsSignatures(SecuritySettings settings) {
         if (settings.specificText(HANDLER).isEmpty()) {
-            return settings.text(SigningKeys.URL).isPresent();
+            return settings.text(SigningKeys.URL).isPresent()
+                    || usersValidator(settings).isPresent();
         }
-        return KafkaClasses.named(
-                        settings,
-                        HANDLER,
-                        "oauthbearer.OAuthBearerValidatorCallbackHandler",
-                        "oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
-                        UNSIGNED_HANDLER)
+        return KafkaClasses.named(settings, HANDLER, SIGNED_HANDLER, OLD_SIGNED_HANDLER, UNSIGNED_HANDLER)
                 .filter(UNSIGNED_HANDLER::equals)
                 .isEmpty();
     }

@@ -1,0 +1,70 @@
+package io.barnabas.broker.network;
+
+import io.barnabas.broker.pool.AddressGroups;
+import io.barnabas.broker.request.ClientPrincipal;
+import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.security.principal.ForeignBuilder;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+/**
+ * On a listener with a principal builder and without SASL, holds the first request of a connection until the builder
+ * has answered. A health check that only connects does not reach the plugin. Used on the connection's thread.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for a close.
+final class PrincipalGate extends ChannelInboundHandlerAdapter {
+    private final ForeignBuilder builder;
+    private final Connection connection;
+    private final ClosingLog closings;
+
+    /** Null unless a request waits. */
+    private Frame first;
+
+    PrincipalGate(ForeignBuilder builder, Connection connection, ClosingLog closings) {
+        this.builder = builder;
+        this.connection = connection;
+        this.closings = closings;
+    }
+
+    boolean takesMore() {
+        return first == null;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        var channel = context.channel();
+        if (first != null || !channel.isActive()) {
+            // The decoder passes on all that it has when the client disconnects.
+            ((Frame) message).release();
+            return;
+        }
+        first = (Frame) message;
+        var address = connection.clientAddress();
+        var tls = LoginPluginCalls.tlsOf(channel);
+        var call = builder.ofConnections().call(AddressGroups.of(address), () -> builder.withoutSasl(address, tls));
+        LoginPluginCalls.await(channel, call, principal -> open(context, principal), why -> {
+            closings.failedLogin(channel.remoteAddress(), "principal builder: " + why);
+            channel.close();
+        });
+    }
+
+    private void open(ChannelHandlerContext context, ClientPrincipal principal) {
+        if (!context.channel().isActive()) {
+            return;
+        }
+        var frames = context.pipeline().get(FrameDecoder.class);
+        var frame = first;
+        first = null;
+        connection.authenticatedAs(principal);
+        context.pipeline().remove(this);
+        context.fireChannelRead(frame);
+        frames.resume();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        if (first != null) {
+            first.release();
+        }
+    }
+}
