@@ -100,6 +100,54 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- StrimziOAuthIT loads these from plugin.path. -->
+            <id>strimzi-oauth</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/strimzi</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-common</artifactId>
+                  <version>0.17.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-server</artifactId>
+                  <version>0.17.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-server-plain</artifactId>
+                  <version>0.17.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.strimzi</groupId>
+                  <artifactId>kafka-oauth-client</artifactId>
+                  <version>0.17.1</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.jayway.jsonpath</groupId>
+                  <artifactId>json-path</artifactId>
+                  <version>2.9.0</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>net.minidev</groupId>
+                  <artifactId>json-smart</artifactId>
+                  <version>2.5.2</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>net.minidev</groupId>
+                  <artifactId>accessors-smart</artifactId>
+                  <version>2.5.2</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- ClientVersionsIT runs each version in its own JVM. -->
             <id>older-clients</id>
             <phase>process-test-classes</phase>

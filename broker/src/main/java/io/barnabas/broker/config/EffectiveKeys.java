@@ -197,6 +197,7 @@ public final class EffectiveKeys {
             "offsets.topic.num.partitions",
             "offsets.topic.replication.factor",
             "offsets.topic.segment.bytes",
+            "principal.builder.class",
             "process.roles",
             "producer.id.expiration.check.interval.ms",
             "producer.id.expiration.ms",

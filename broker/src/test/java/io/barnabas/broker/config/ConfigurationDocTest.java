@@ -23,8 +23,7 @@ class ConfigurationDocTest {
             new Subject("security", "early.start.listeners ssl.protocol sasl.kerberos.kinit.cmd"),
             new Subject(
                     "plugins, which are refused",
-                    "principal.builder.class"
-                            + " client.quota.callback.class ssl.engine.factory.class security.providers"),
+                    "client.quota.callback.class ssl.engine.factory.class security.providers"),
             new Subject("replication quotas", "replication.quota.window.* alter.log.dirs.replication.quota.window.*"),
             new Subject("share groups", "group.share.assignors share.fetch.purgatory.purge.interval.requests"),
             new Subject("assignors of streams groups", "group.streams.assignors"),

@@ -40,8 +40,6 @@ class UnenforcedSecurityTest {
     @ParameterizedTest
     @CsvSource({
         "authorizer.class.name, org.example.Authorizer",
-        "principal.builder.class, org.example.Principals",
-        "listener.name.plaintext.principal.builder.class, org.example.Principals",
         "client.quota.callback.class, org.example.Quotas",
     })
     void unenforcedSettingsAreRefusedUntilTheOperatorAcceptsThem(String key, String value) {
@@ -54,6 +52,8 @@ class UnenforcedSecurityTest {
     @CsvSource({
         "authorizer.class.name, ''",
         "principal.builder.class, org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
+        "principal.builder.class, org.example.Principals",
+        "listener.name.plaintext.principal.builder.class, org.example.Principals",
         "listener.name.other.principal.builder.class, org.example.Principals",
         "max.connections.per.ip.overrides, '10.0.0.1:5,10.0.0.2:0'",
         "authorizer.class.name, " + STANDARD,
@@ -85,6 +85,7 @@ class UnenforcedSecurityTest {
     @ParameterizedTest
     @CsvSource({
         "metric.reporters, org.example.CruiseControlMetricsReporter, auto.balance.enable",
+        "principal.builder.class, org.example.Principals, switches off principal.builder.class",
         "kafka.metrics.reporters, org.example.StatsD, Read the MBeans",
         "create.topic.policy.class.name, org.example.Names, switches off create.topic.policy.class.name",
     })

@@ -35,6 +35,14 @@ public final class SaslListeners implements AutoCloseable {
      * @throws io.barnabas.broker.client.security.SettingsException if they cannot be used
      */
     public static SaslListeners of(BrokerConfig config, Telemetry telemetry, Clock clock) {
+        try {
+            return create(config, telemetry, clock);
+        } catch (PluginException e) {
+            throw new SettingsException(e.getMessage(), e);
+        }
+    }
+
+    private static SaslListeners create(BrokerConfig config, Telemetry telemetry, Clock clock) {
         var secured = config.listeners().stream()
                 .filter(listener -> listener.protocol() != SecurityProtocol.PLAINTEXT)
                 .toList();
@@ -49,7 +57,7 @@ public final class SaslListeners implements AutoCloseable {
             secured.forEach(listener -> logins.add(listener, config, telemetry, clock));
         } catch (RuntimeException e) {
             logins.close();
-            throw e instanceof PluginException ? new SettingsException(e.getMessage(), e) : e;
+            throw e;
         }
         return logins;
     }

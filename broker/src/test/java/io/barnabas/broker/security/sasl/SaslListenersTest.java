@@ -52,6 +52,8 @@ class SaslListenersTest {
         "listener.name.sasl.sasl.enabled.mechanisms, ''",
         "listener.name.sasl.plain.sasl.server.callback.handler.class, com.example.Ldap",
         "listener.name.sasl.scram-sha-256.sasl.server.callback.handler.class, com.example.Ldap",
+        "principal.builder.class, com.example.Teams",
+        "listener.name.plaintext.principal.builder.class, com.example.Teams",
         "listener.name.sasl.plain.sasl.login.class, com.example.Login",
         "listener.name.sasl.plain.sasl.login.callback.handler.class, com.example.Vault",
         "listener.name.sasl.plain.sasl.jaas.config, ''",
@@ -60,6 +62,14 @@ class SaslListenersTest {
     void refusesWhatItCannotHonour(String key, String value) {
         var refusal = assertThrows(SettingsException.class, () -> logins(Map.of(key, value)));
         assertTrue(refusal.getMessage().contains(key), refusal.getMessage());
+    }
+
+    @Test
+    void noBuilderIsLoadedWhereSecurityIsUnenforced() {
+        try (var logins = logins(
+                Map.of("principal.builder.class", "com.example.Teams", "allow.unenforced.security.settings", "true"))) {
+            assertTrue(logins.builders().isEmpty());
+        }
     }
 
     @Test
