@@ -22,6 +22,7 @@ public final class StateChangeLog {
         this.brokerId = brokerId;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the first change begins with this very image.
     public void apply(MetadataChange change) {
         if (!(change.before() == MetadataImage.EMPTY ? LOG.isDebugEnabled() : LOG.isInfoEnabled())) {
             return;

@@ -86,6 +86,7 @@ class OperatorSwitchesIT {
         assertEquals(22, run("kafka-storage.sh", "random-uuid").strip().length());
     }
 
+    @SuppressWarnings("BanJNDI") // Remote JMX has no other way in, and the server is that of this test.
     private static void assertOptionsOfJvm(int port) throws Exception {
         try (var jmx = JMXConnectorFactory.connect(
                 new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + port + "/jmxrmi"))) {
