@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,8 @@ import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 
 /** The partitions of one fetcher, and which of them its next request names. Its {@link ReplicaFetcher} guards it. */
 final class CopiedPartitions {
+    private static final int LASTING_ERRORS = 10;
+
     private final ReplicaFetchSettings settings;
     private final ReplicationThrottle throttle;
     private final Consumer<FollowedPartition> awaitReady;
@@ -63,6 +66,17 @@ final class CopiedPartitions {
 
     int size() {
         return copies.size();
+    }
+
+    List<FollowedPartition> all() {
+        return List.copyOf(copies.values());
+    }
+
+    /** A change of the leader causes a few errors too, so those do not count. */
+    long failing() {
+        return copies.values().stream()
+                .filter(copy -> copy.errors >= LASTING_ERRORS)
+                .count();
     }
 
     long maxLag() {

@@ -1,6 +1,7 @@
 package io.barnabas.broker.replication;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -144,6 +145,14 @@ final class ReplicaFetcher {
     /** See {@link ReplicaFetchers#maxLag}. */
     synchronized long maxLag() {
         return partitions.maxLag();
+    }
+
+    synchronized List<FollowedPartition> copies() {
+        return partitions.all();
+    }
+
+    synchronized long failingPartitions() {
+        return partitions.failing();
     }
 
     /** Successful fetches per second; empty if it has nothing to copy. */

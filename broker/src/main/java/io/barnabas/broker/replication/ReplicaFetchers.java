@@ -89,6 +89,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
         this.timer = timer;
         this.clock = clock;
         this.throttle = new ReplicationThrottle(clock);
+        telemetry.onFirstUse(() -> telemetry.declare(new FollowerLagSeries(this::copiesByFetcher)));
     }
 
     /** Limits how fast this broker copies throttled partitions. */
@@ -112,6 +113,29 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
                 this::minFetchRate,
                 "Replica");
         sink.add(bean.intGauge("DeadThreadCount", "Always 0: fetchers have no threads"), () -> 0, "Replica");
+        sink.add(
+                bean.intGauge("FailedPartitionsCount", "Followers whose fetches keep failing"),
+                this::failingPartitions,
+                "Replica");
+    }
+
+    private synchronized long failingPartitions() {
+        return fetchers.values().stream()
+                .flatMap(List::stream)
+                .mapToLong(ReplicaFetcher::failingPartitions)
+                .sum();
+    }
+
+    private synchronized Map<String, List<FollowedPartition>> copiesByFetcher() {
+        var copies = new HashMap<String, List<FollowedPartition>>();
+        fetchers.forEach((leaderId, ofLeader) -> {
+            for (int number = 0; number < ofLeader.size(); number++) {
+                copies.put(
+                        "ReplicaFetcherThread-" + number + "-" + leaderId,
+                        ofLeader.get(number).copies());
+            }
+        });
+        return copies;
     }
 
     private synchronized double minFetchRate() {
