@@ -40,8 +40,7 @@ class MonitoringIT {
 
     /**
      * The metrics in public dashboards for the JMX exporter: those of Strimzi and kafka_exporter, and those of Grafana
-     * and Confluent after the renaming that docs/reference/metrics.md describes. Metrics that this page lists as missing are left
-     * out.
+     * and Confluent under the names of the exporter's example rules.
      */
     private static final List<String> OF_COMMON_DASHBOARDS = List.of(
             "jvm_classes_loaded",
