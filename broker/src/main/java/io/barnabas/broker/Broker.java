@@ -106,6 +106,7 @@ public final class Broker implements AutoCloseable {
     private void stopForExit() {
         var broker = server;
         if (started || broker != null && broker.abortJoin()) {
+            security.acls().stopWaiting();
             booted.join();
             close();
         }
@@ -194,6 +195,7 @@ public final class Broker implements AutoCloseable {
         }
         broker.serve();
         telemetry.onFirstUse(broker::registerMetrics);
+        security.acls().awaitReady();
         LOG.info(
                 "[broker {}] The broker has been unfenced. Transitioning from RECOVERY to RUNNING after {} ms",
                 config.nodeId(),
@@ -237,8 +239,13 @@ public final class Broker implements AutoCloseable {
                     new ProcessSeries(config, identity.clusterId(), build.version(), build.commit(), startedMs));
         });
         status.starting("waits until a controller is active, for which more than half of them must run");
+        security.acls().start(identity.clusterId(), Map.copyOf(ports));
         controllers.start(identity, onFatal);
         telemetry.onFirstUse(() -> telemetry.declare(new FeatureSeries(controllers.metadata()::image)));
+        if (config.hasAuthorizerPlugin()) {
+            status.starting("waits until its authorizer is ready");
+            security.acls().awaitBeforeBroker();
+        }
         if (config.isSecured() && controllers.metadata().image().scram().isEmpty()) {
             SecurityWarnings.withoutScramUsers(config).ifPresent(LOG::warn);
         }

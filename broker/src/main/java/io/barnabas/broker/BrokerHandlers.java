@@ -69,7 +69,7 @@ final class BrokerHandlers {
         handlers.add(
                 new ApiVersionsHandler(() -> handlers, new Features(cluster::image, config.kraftVersion()), cluster));
         handlers.addAll(ClientMetricsPart.handlers(context, cluster, parts));
-        handlers.addAll(SecurityHandlers.ofBroker(config, forwarding, cluster, clock));
+        handlers.addAll(SecurityHandlers.ofBroker(config, forwarding, cluster, clock, authorizer));
         handlers.add(new CreateTopicsHandler(forwarding::forward));
         handlers.add(new DeleteTopicsHandler(forwarding::forward, cluster, config.booleanValue("delete.topic.enable")));
         handlers.add(new CreatePartitionsHandler(forwarding::forward));

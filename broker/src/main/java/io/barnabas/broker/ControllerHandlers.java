@@ -117,7 +117,7 @@ final class ControllerHandlers {
         handlers.add(new AlterPartitionHandler(call(controller::alterPartition)));
         handlers.add(new AllocateProducerIdsHandler(call(controller::allocateProducerIds)));
         handlers.add(new AssignReplicasToDirsHandler(call(controller::assignReplicasToDirs)));
-        handlers.addAll(SecurityHandlers.ofController(config, controller, settings, cluster, clock));
+        handlers.addAll(SecurityHandlers.ofController(config, controller, settings, cluster, clock, authorizer));
         handlers.add(new FullLogDirsHandler(call(controller::fullLogDirs)));
         handlers.add(new DiskUsageHandler(call(balance::report)));
         handlers.add(new BalanceReportHandler(balance::describe, quorum::roll));

@@ -52,7 +52,7 @@ final class NodeSecurity implements AutoCloseable {
             adminTls = config.adminEndpoints().stream().anyMatch(AdminListener::usesTls)
                     ? Optional.of(parts.add(new AdminTls(config, telemetry, clock::nowMs)))
                     : Optional.empty();
-            acls = EnforcedAcls.of(config, telemetry, clock);
+            acls = parts.add(EnforcedAcls.of(config, telemetry, clock));
             toBrokers = config.isBroker() ? parts.add(PeerSecurity.toBrokers(config, tls)) : PeerSecurity.NONE;
             toControllers = parts.add(PeerSecurity.toControllers(config, tls));
         } catch (RuntimeException e) {
@@ -65,6 +65,10 @@ final class NodeSecurity implements AutoCloseable {
 
     ListenerGuards guards() {
         return guards;
+    }
+
+    EnforcedAcls acls() {
+        return acls;
     }
 
     Authorizer authorizer() {

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.SecuritySettings;
 import io.barnabas.broker.plugin.PluginLoader;
+import io.barnabas.protocol.acl.AclRules;
 
 /**
  * The configuration of one node: a KRaft server.properties as Apache Kafka reads it, and the dynamic configs on
@@ -308,6 +309,13 @@ public final class BrokerConfig {
 
     public boolean enforcesAcls() {
         return !text("authorizer.class.name").orElse("").isEmpty() && !booleanValue(UnenforcedSecurity.ACCEPTED);
+    }
+
+    /** Whether a class of the user decides, instead of our own rules for ACLs. */
+    public boolean hasAuthorizerPlugin() {
+        return enforcesAcls()
+                && !AclRules.KAFKA_AUTHORIZERS.contains(
+                        text("authorizer.class.name").orElseThrow().strip());
     }
 
     /** Whether this node has TLS, SASL or ACLs. */

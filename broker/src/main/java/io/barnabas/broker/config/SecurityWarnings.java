@@ -98,6 +98,7 @@ public final class SecurityWarnings {
                     + " principals by semicolons.");
         }
         return users.isEmpty()
+                        && !config.hasAuthorizerPlugin()
                         && !Boolean.parseBoolean(
                                 config.text("allow.everyone.if.no.acl.found").orElse(""))
                 ? Optional.of(

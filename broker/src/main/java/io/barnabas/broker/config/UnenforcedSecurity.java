@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.barnabas.protocol.acl.AclRules;
-
 /**
  * Finds settings that restrict clients through a class of the user, which Barnabas cannot load. A broker that ignored
  * them would serve clients that it should reject. It therefore starts with them only if the operator accepts this.
@@ -16,7 +14,6 @@ public final class UnenforcedSecurity {
     public static final String ACCEPTED = "allow.unenforced.security.settings";
 
     private static final String AUTHORIZER = "authorizer.class.name";
-    private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
     private UnenforcedSecurity() {}
 
@@ -37,7 +34,7 @@ public final class UnenforcedSecurity {
             return Optional.empty();
         }
         var keys = new ArrayList<>(of(config));
-        if (AclRules.KAFKA_AUTHORIZERS.contains(authorizer(config))) {
+        if (!authorizer(config).isEmpty()) {
             keys.add(0, AUTHORIZER + " (every client can read, change and delete everything)");
         }
         addIfSet(config, "create.topic.policy.class.name", "topics would be created without its check", keys);
@@ -53,9 +50,6 @@ public final class UnenforcedSecurity {
     /** The settings that are not enforced, each with the consequence of ignoring it. */
     private static List<String> of(BrokerConfig config) {
         var found = new ArrayList<String>();
-        if (!authorizer(config).isEmpty() && !AclRules.KAFKA_AUTHORIZERS.contains(authorizer(config))) {
-            found.add(AUTHORIZER + "=" + authorizer(config) + " (it has the rules of " + STANDARD + " only)");
-        }
         ListenerPlugins.ignoredBuilders(config)
                 .forEach(key ->
                         found.add(key + " (a principal builder is loaded only from the node's file, at the start)"));

@@ -6,12 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.coordinator.group.GroupShard;
 import io.barnabas.broker.coordinator.group.consumer.ConsumerGroupProtocol;
 import io.barnabas.broker.coordinator.group.consumer.RegexesWanted;
 import io.barnabas.broker.coordinator.group.state.Caller;
 import io.barnabas.broker.coordinator.group.state.MemberProfile;
+import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.pattern.BoundedPattern;
 import io.barnabas.broker.pattern.MatchBudget;
 import io.barnabas.broker.pattern.PatternQueue;
@@ -81,27 +83,45 @@ public final class RegexSubscriptions {
             }
             var regex = wanted.regexes().get(index);
             var unused = queue.submit(clientOf(wanted.caller()), budget -> {
+                CompletionStage<Void> matched = CompletableFuture.completedFuture(null);
                 try {
-                    match(regex, budget);
+                    matched = match(regex, budget);
                 } catch (RefusedPatternException e) {
                     warn(regex, e.getMessage());
                 } catch (RuntimeException e) {
                     LOG.error("A regular expression of the group {} failed", TerminalEscapes.name(wanted.groupId()), e);
                 } finally {
-                    next(index + 1);
+                    matched.whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            warn(regex, CompletableFutures.unwrap(failure).getMessage());
+                        }
+                        next(index + 1);
+                    });
                 }
                 return null;
             });
         }
 
-        private void match(String regex, MatchBudget budget) throws RefusedPatternException {
+        private CompletionStage<Void> match(String regex, MatchBudget budget) throws RefusedPatternException {
             var pattern = BoundedPattern.compile(regex);
             var found = new HashSet<String>();
             for (String name : wanted.topics().names()) {
-                if (pattern.matches(name, budget) && wanted.caller().seesTopic().test(name)) {
+                if (pattern.matches(name, budget)) {
                     found.add(name);
                 }
             }
+            var answer = new CompletableFuture<Set<String>>();
+            wanted.caller().visibleTopics().filter(found, (visible, failure) -> {
+                if (failure == null) {
+                    answer.complete(visible);
+                } else {
+                    answer.completeExceptionally(failure);
+                }
+            });
+            return answer.thenAccept(visible -> keep(regex, visible));
+        }
+
+        private void keep(String regex, Set<String> found) {
             long moreBytes = (long) found.size() * MemberProfile.TOPIC_BYTES;
             if (coordinator.hasRoomForMembers(wanted.caller().principal(), heapBytes + moreBytes)) {
                 heapBytes += moreBytes;

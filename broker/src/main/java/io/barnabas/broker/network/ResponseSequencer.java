@@ -14,7 +14,9 @@ import io.barnabas.broker.network.memory.StalledRequestException;
 import io.barnabas.broker.quota.QuotaManager;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.Connection;
+import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.FailureLog;
+import io.barnabas.broker.request.MissingDecision;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
@@ -112,6 +114,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         this.context = context;
+        connection.resumesWith(this::runAuthorized);
     }
 
     /** Whether this handler accepts another request now. */
@@ -223,6 +226,23 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         answer.whenComplete((response, failure) -> complete(exchange, response, failure));
     }
 
+    /** Goes on with a request that has waited for its authorizer. Its time counts for the quota. Any thread. */
+    private void runAuthorized(Cost cost, Runnable request) {
+        Runnable charged = () -> {
+            long beganNs = nanoTime.getAsLong();
+            request.run();
+            if (throttle != null) {
+                long nanos = nanoTime.getAsLong() - beganNs;
+                context.executor().execute(() -> throttle.worked(nanos));
+            }
+        };
+        if (cost == Cost.PER_BYTE) {
+            context.executor().execute(charged);
+        } else {
+            requests.add(connection.principal().text(), charged);
+        }
+    }
+
     private void complete(Exchange exchange, ApiMessage response, Throwable failure) {
         exchange.completed(nanoTime.getAsLong());
         exchange.waitsIn(counts.waiting().responseQueue());
@@ -252,7 +272,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         if (failure instanceof CloseConnection) {
             LOG.info("Closing the connection from {}: {}", context.channel().remoteAddress(), failure.getMessage());
             exchange.closes = true;
-        } else if (failure instanceof StalledRequestException) {
+        } else if (failure instanceof StalledRequestException || failure instanceof MissingDecision) {
             closings.closing(context.channel().remoteAddress(), failure.getMessage());
             exchange.closes = true;
             hasGap = true;

@@ -62,15 +62,31 @@ public final class Access {
         if (authorizer == Authorizer.ALLOW_ALL) {
             return handler.handle(context, request);
         }
+        return authorizer instanceof DeferredAccess deferred
+                ? deferred.call(this, handler, context, request)
+                : enforce(handler, context, request);
+    }
+
+    /** The error that refuses the whole request, or NONE. */
+    ErrorCode refusal(RequestContext context, ApiMessage request) {
         for (var need : needs) {
             if (!need.isMet(context, request)) {
-                return refuse(handler, context, request, need.type().refusal());
+                return need.type().refusal();
             }
+        }
+        return ErrorCode.NONE;
+    }
+
+    <Q extends ApiMessage> CompletionStage<? extends ApiMessage> enforce(
+            Handler<Q> handler, RequestContext context, Q request) {
+        var refusal = refusal(context, request);
+        if (refusal != ErrorCode.NONE) {
+            return refuse(handler, context, request, refusal);
         }
         if (!isPerResource) {
             return handler.handle(context, request);
         }
-        var check = new ResponseCheck(context, authorizer.snapshot(), handler::topicName);
+        var check = new ResponseCheck(context, context.connection().authorizer().snapshot(), handler::topicName);
         return handler.handle(context, request).thenApply(response -> {
             if (response != null && !check.passes(handler.api(), request, response)) {
                 handler.discard(response);

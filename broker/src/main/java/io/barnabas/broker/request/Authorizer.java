@@ -36,4 +36,9 @@ public interface Authorizer {
     default Authorizer snapshot() {
         return this;
     }
+
+    /** The authorizer of a new connection. */
+    default Authorizer forConnection() {
+        return this;
+    }
 }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 
 import io.barnabas.protocol.acl.ClientHost;
 
@@ -40,6 +41,9 @@ public final class Connection {
 
     private boolean closed;
 
+    /** Null for the connection's own thread. */
+    private volatile BiConsumer<Cost, Runnable> resumption;
+
     /** For a client whose port is not known. */
     public Connection(long id, String listenerName, InetAddress clientAddress, Executor thread, Authorizer authorizer) {
         this(id, listenerName, clientAddress, 0, thread, authorizer);
@@ -57,7 +61,7 @@ public final class Connection {
         this.clientAddress = clientAddress;
         this.clientPort = clientPort;
         this.thread = thread;
-        this.authorizer = authorizer;
+        this.authorizer = authorizer.forConnection();
     }
 
     /** Unique until the broker stops. */
@@ -121,6 +125,19 @@ public final class Connection {
         return thread;
     }
 
+    /** Sets what runs a request that has waited for its authorizer. */
+    public void resumesWith(BiConsumer<Cost, Runnable> threads) {
+        resumption = threads;
+    }
+
+    void resume(Cost cost, Runnable request) {
+        if (resumption == null) {
+            thread.execute(request);
+        } else {
+            resumption.accept(cost, request);
+        }
+    }
+
     public String softwareName() {
         return softwareName;
     }
@@ -169,6 +186,9 @@ public final class Connection {
     /** The client has disconnected. Called on the connection's thread. */
     public void closed() {
         closed = true;
+        if (authorizer instanceof DeferredAccess deferred) {
+            deferred.closed();
+        }
         if (whenClosed != null) {
             var tasks = List.copyOf(whenClosed.values());
             whenClosed = null;

@@ -1,7 +1,11 @@
 package io.barnabas.broker.request;
 
 import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
@@ -52,6 +56,7 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
                 connection.id(), listenerName(), clientAddress, connection.thread(), connection.authorizer());
         client.authenticatedAs(principal);
         client.limitedBy(connection.quotas());
+        client.resumesWith(connection::resume);
         return new RequestContext(client, clientsApi, clientsVersion, correlationId, clientsId);
     }
 
@@ -100,6 +105,33 @@ public record RequestContext(Connection connection, ApiKey api, short apiVersion
     /** Whether the client may do this with at least one resource of this type, existing or not. */
     public boolean allowsAny(AclOperation operation, ResourceType type) {
         return connection.authorizer().allowsAny(this, operation, type);
+    }
+
+    /** Checks each topic, also after a refusal, so that a plugin is asked for all of them at once. */
+    public boolean allowsToDescribeAll(Stream<String> topics) {
+        return topics.map(topic -> allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
+                .reduce(true, Boolean::logicalAnd);
+    }
+
+    /** Whether the node has a {@link DeferredAuthorizer}, for which only a request or {@link #whenDecided} can wait. */
+    public boolean decidesLater() {
+        return connection.authorizer() instanceof DeferredAccess;
+    }
+
+    /** Whether a permission was denied only because the authorizer has not been asked yet. */
+    public boolean hasOpenQuestions() {
+        return connection.authorizer() instanceof DeferredAccess deferred && deferred.hasOpenQuestions(this);
+    }
+
+    /**
+     * Checks permissions that {@link Handler#foresee} cannot know, also after the request has ended.
+     *
+     * @param code asks the context that it gets. It may be repeated after a refusal, so it must have no effect then
+     */
+    public <T> CompletionStage<T> whenDecided(Function<RequestContext, T> code) {
+        return connection.authorizer() instanceof DeferredAccess deferred
+                ? deferred.whenDecided(this, code)
+                : CompletableFuture.completedFuture(code.apply(this));
     }
 
     /** The connection's own thread {@code io-n}. {@link Handler#handle} may be called on another one. */

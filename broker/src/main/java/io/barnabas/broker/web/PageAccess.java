@@ -24,6 +24,7 @@ import io.barnabas.protocol.acl.AclBinding;
  * @param mechanisms with which visitors log in; empty if they are anonymous
  * @param tls of the connections to brokers, without a login
  * @param acls those that are enforced
+ * @param mayGoByAddress whether a plugin decides, and the operator has not named a listener for visitors
  * @param hasScram whether a user has a password for a mechanism in the metadata
  * @param believesUnsigned whether anybody can write a token that the listener accepts
  * @param whyClosed empty while the page is open
@@ -33,6 +34,7 @@ record PageAccess(
         List<String> mechanisms,
         Supplier<ClientSecurity> tls,
         Supplier<Collection<AclBinding>> acls,
+        boolean mayGoByAddress,
         BiPredicate<String, String> hasScram,
         BooleanSupplier believesUnsigned,
         Supplier<Optional<String>> whyClosed) {
@@ -41,6 +43,7 @@ record PageAccess(
             List.of(),
             () -> ClientSecurity.NONE,
             List::of,
+            false,
             (user, mechanism) -> false,
             () -> false,
             Optional::empty);
@@ -61,6 +64,7 @@ record PageAccess(
                                 () -> nodeConfig.at(image.get()), listener.get().name())
                         : OPEN.tls,
                 config.enforcesAcls() ? () -> image.get().acls().all() : OPEN.acls,
+                config.hasAuthorizerPlugin() && config.pageListenerName().isEmpty(),
                 (user, mechanism) -> ScramAlgorithm.named(mechanism)
                         .map(scram -> image.get().scram().credential(user, scram.type()))
                         .isPresent(),
@@ -77,6 +81,7 @@ record PageAccess(
                 mechanisms,
                 () -> tls.get().expecting(address.host(), address.port(), name),
                 acls,
+                mayGoByAddress,
                 hasScram,
                 believesUnsigned,
                 whyClosed);

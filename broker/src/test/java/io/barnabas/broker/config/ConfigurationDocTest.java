@@ -20,7 +20,7 @@ class ConfigurationDocTest {
 
     /** The keys without effect. A name that ends with * stands for all keys that begin like it. */
     private static final List<Subject> IDLE = List.of(
-            new Subject("security", "early.start.listeners ssl.protocol sasl.kerberos.kinit.cmd"),
+            new Subject("security", "ssl.protocol sasl.kerberos.kinit.cmd"),
             new Subject(
                     "plugins, which are refused",
                     "client.quota.callback.class ssl.engine.factory.class security.providers"),
@@ -36,7 +36,7 @@ class ConfigurationDocTest {
                     "background.threads queued.max.*"
                             + " delete.records.purgatory.purge.interval.requests"
                             + " fetch.purgatory.purge.interval.requests producer.purgatory.purge.interval.requests"),
-            new Subject("connections", "socket.connection.setup.* controller.socket.timeout.ms request.timeout.ms"),
+            new Subject("connections", "socket.connection.setup.* controller.socket.timeout.ms"),
             new Subject(
                     "coordinators",
                     "group.coordinator.append.linger.ms group.coordinator.background.threads"

@@ -39,7 +39,6 @@ class UnenforcedSecurityTest {
 
     @ParameterizedTest
     @CsvSource({
-        "authorizer.class.name, org.example.Authorizer",
         "client.quota.callback.class, org.example.Quotas",
     })
     void unenforcedSettingsAreRefusedUntilTheOperatorAcceptsThem(String key, String value) {
@@ -58,6 +57,7 @@ class UnenforcedSecurityTest {
         "max.connections.per.ip.overrides, '10.0.0.1:5,10.0.0.2:0'",
         "authorizer.class.name, " + STANDARD,
         "authorizer.class.name, kafka.security.authorizer.AclAuthorizer",
+        "authorizer.class.name, org.example.Authorizer",
         "super.users, User:admin",
         "allow.everyone.if.no.acl.found, false",
         "sasl.enabled.mechanisms, PLAIN",
@@ -109,6 +109,14 @@ class UnenforcedSecurityTest {
         assertTrue(with("authorizer.class.name", STANDARD).enforcesAcls());
         var accepting = with("authorizer.class.name", STANDARD, UnenforcedSecurity.ACCEPTED, "true");
         assertFalse(accepting.enforcesAcls());
+        assertTrue(accepting.warnings().toString().contains("=true switches off authorizer.class.name"));
+    }
+
+    @Test
+    void acceptingUnenforcedSettingsSwitchesAnAuthorizerPluginOffWithAWarning() {
+        assertTrue(with("authorizer.class.name", "org.example.Own").hasAuthorizerPlugin());
+        var accepting = with("authorizer.class.name", "org.example.Own", UnenforcedSecurity.ACCEPTED, "true");
+        assertFalse(accepting.hasAuthorizerPlugin());
         assertTrue(accepting.warnings().toString().contains("=true switches off authorizer.class.name"));
     }
 }

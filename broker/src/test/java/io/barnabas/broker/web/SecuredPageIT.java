@@ -6,6 +6,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -17,6 +18,7 @@ import javax.net.ssl.SSLContext;
 
 import io.barnabas.broker.client.security.KeyStores;
 import io.barnabas.broker.client.security.SecuritySettings;
+import io.barnabas.broker.security.acl.MoodySettings;
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.CapturedLog;
 import io.barnabas.broker.testing.TestAuthority;
@@ -464,6 +466,24 @@ class SecuredPageIT {
             var before = refusals();
             var body = getAs(ALICE, "/api/group?id=mixed").body();
             assertEquals(before, refusals(), body);
+        }
+    }
+
+    @Test
+    void anAuthorizerPluginKeepsOutRemoteVisitorsButNotHealthChecks(@TempDir Path dir) throws Exception {
+        var keys = MoodySettings.of(dir);
+        keys.put("admin.listeners", AdminPages.ANY_PORT);
+        try (var own = new AdminPages()) {
+            var node = TestBroker.start(dir.resolve("data"), keys);
+            try (node) {
+                own.await("/api/topics", 200);
+                var refusal = send("GET", own.url() + "/api/topics", "X-Forwarded-For", "192.0.2.7");
+                assertEquals(403, refusal.statusCode());
+                assertTrue(refusal.body().contains("admin.page.listener.name"), refusal.body());
+                Files.createFile(dir.resolve("throw-ANONYMOUS"));
+                own.await("/healthz", 200);
+                own.await("/readyz", 200);
+            }
         }
     }
 }

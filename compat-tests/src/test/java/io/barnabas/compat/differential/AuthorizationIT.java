@@ -24,6 +24,7 @@ import io.barnabas.compat.cluster.SetUp;
 import io.barnabas.compat.differential.GuardedCluster.Listener;
 import io.barnabas.compat.differential.GuardedRequests.Subjects;
 import io.barnabas.compat.differential.Users.Rights;
+import io.barnabas.compat.plugins.SamplePlugins;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +85,7 @@ class AuthorizationIT {
     private static BrokerPair pair;
 
     @BeforeAll
-    static void start(@TempDir Path home) {
+    static void start(@TempDir Path home, TestInfo test) {
         var users = new Users();
         users.add(FEW);
         for (var request : GuardedRequests.about(
@@ -94,8 +96,11 @@ class AuthorizationIT {
         }
         var extras =
                 Extras.NONE.withListener("PLAINTEXT", "SASL_PLAINTEXT").withListener("CONTROLLER", "SASL_PLAINTEXT");
+        var settings = test.getTestClass().orElseThrow() == AuthorizerSubclassIT.class
+                ? SamplePlugins.withAuthorizerSubclass(settings(users))
+                : settings(users);
         pair = BrokerPair.started(
-                KafkaAnswers.of(AuthorizationIT.class), home, SetUp.SEPARATE_CONTROLLER, settings(users), extras);
+                KafkaAnswers.of(AuthorizationIT.class), home, SetUp.SEPARATE_CONTROLLER, settings, extras);
         var clusters = pair.each(broker -> new GuardedCluster(users, broker.port(), broker.controllerPort()));
         for (int i = 0; i < clusters.size(); i++) {
             CLUSTERS.put(pair.running().get(i), clusters.get(i));
@@ -131,6 +136,7 @@ class AuthorizationIT {
             pair.close();
         }
         CLUSTERS.values().forEach(GuardedCluster::close);
+        CLUSTERS.clear();
     }
 
     @Test

@@ -7,7 +7,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.barnabas.compat.plugins.sample.PublicTopicsAuthorizer;
 import org.apache.kafka.common.Configurable;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
+import org.apache.kafka.server.immutable.ImmutableMap;
+import org.pcollections.PMap;
 
 /** The plugins of the package {@code sample}. Kafka finds them on its class path, and ignores {@code plugin.path}. */
 public final class SamplePlugins {
@@ -28,5 +32,12 @@ public final class SamplePlugins {
     public static Path placeOf(Class<?> type) {
         return Path.of(URI.create(
                 type.getProtectionDomain().getCodeSource().getLocation().toString()));
+    }
+
+    /** Adds a subclass of Kafka's authorizer, with kafka-metadata, kafka-server-common and pcollections. */
+    public static Map<String, String> withAuthorizerSubclass(Map<String, String> settings) {
+        var all = with(settings, StandardAuthorizer.class, ImmutableMap.class, PMap.class);
+        all.put("authorizer.class.name", PublicTopicsAuthorizer.class.getName());
+        return all;
     }
 }

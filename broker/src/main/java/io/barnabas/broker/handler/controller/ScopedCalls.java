@@ -69,7 +69,10 @@ public final class ScopedCalls {
 
     private RequesterScope ofConfigs(RequestContext context) {
         Predicate<String> groups = name -> context.allowsQuietly(AclOperation.ALTER_CONFIGS, ResourceType.GROUP, name);
-        return scope(context, topics(context, AclOperation.ALTER_CONFIGS), groups.test(ANY_NAME) ? null : groups);
+        return scope(
+                context,
+                topics(context, AclOperation.ALTER_CONFIGS),
+                context.decidesLater() || groups.test(ANY_NAME) ? null : groups);
     }
 
     private RequesterScope scope(RequestContext context, Predicate<String> topics, Predicate<String> groups) {
@@ -86,7 +89,8 @@ public final class ScopedCalls {
 
     /** Null if the client may do this with every topic. */
     private static Predicate<String> topics(RequestContext context, AclOperation operation) {
-        if (context.allowsQuietly(operation, ResourceType.TOPIC, ANY_NAME)) {
+        // The controller cannot wait for a plugin to say which topics are the user's.
+        if (context.decidesLater() || context.allowsQuietly(operation, ResourceType.TOPIC, ANY_NAME)) {
             return null;
         }
         return name -> context.allowsQuietly(operation, ResourceType.TOPIC, name);

@@ -18,6 +18,7 @@ import io.barnabas.broker.request.Access;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.acl.AclOperation;
@@ -170,5 +171,21 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
             topics.add(failed);
         }
         return topics;
+    }
+
+    @Override
+    public void foresee(RequestContext context, FetchRequest request) {
+        var fetcher =
+                Fetcher.of(request, context.apiVersion(), context.principal().text());
+        if (fetcher.isFollower()) {
+            context.allowsOnCluster(AclOperation.CLUSTER_ACTION);
+            return;
+        }
+        for (var target : FetchScope.foreseen(request, context.apiVersion(), fetcher, sessions)) {
+            var topic = target.topic() == null ? cluster.topicName(target.topicId()) : target.topic();
+            if (topic != null) {
+                context.allows(AclOperation.READ, ResourceType.TOPIC, topic);
+            }
+        }
     }
 }

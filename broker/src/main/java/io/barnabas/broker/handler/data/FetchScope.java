@@ -70,6 +70,18 @@ record FetchScope(
         }
     }
 
+    /** The partitions that {@link #of} may return. The session stays as it is. */
+    static List<FetchTarget> foreseen(FetchRequest request, short version, Fetcher fetcher, FetchSessions sessions) {
+        var targets = requested(request, version >= FIRST_TOPIC_ID_VERSION);
+        var session = request.sessionEpoch() > INITIAL_EPOCH ? sessions.find(request.sessionId(), fetcher) : null;
+        if (session != null) {
+            synchronized (session) {
+                targets.addAll(session.inOrder());
+            }
+        }
+        return targets;
+    }
+
     private static FetchScope refused(ErrorCode error) {
         return new FetchScope(List.of(), null, 0, false, false, error);
     }

@@ -148,7 +148,9 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest> {
     public boolean wouldStall(RequestContext context, ProduceRequest request) {
         for (TopicProduceData topic : request.topicData()) {
             String name = nameOf(topic, context.apiVersion());
-            if (name == null || !context.allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, name)) {
+            if (name == null
+                    || !(context.decidesLater()
+                            || context.allowsQuietly(AclOperation.WRITE, ResourceType.TOPIC, name))) {
                 continue;
             }
             for (PartitionProduceData data : topic.partitionData()) {
@@ -258,5 +260,10 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest> {
             answer.responses().add(topicResponse);
         }
         return answer;
+    }
+
+    @Override
+    public String topicName(Uuid topicId) {
+        return cluster.topicName(topicId);
     }
 }

@@ -80,12 +80,11 @@ final class ConsumerGroupDescribeHandler extends AbstractHandler<ConsumerGroupDe
 
     /** Whether the client may describe all topics that are assigned to members of a group. */
     private static boolean isVisible(RequestContext context, DescribedGroup group) {
-        return group.members().stream()
+        return context.allowsToDescribeAll(group.members().stream()
                 .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
                 .flatMap(assignment -> assignment.topicPartitions().stream())
                 .map(TopicPartitions::topicName)
-                .distinct()
-                .allMatch(topic -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+                .distinct());
     }
 
     private static DescribedGroup hidden(DescribedGroup group) {

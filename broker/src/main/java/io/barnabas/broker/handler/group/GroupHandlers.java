@@ -1,6 +1,7 @@
 package io.barnabas.broker.handler.group;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.AutoTopics;
@@ -48,7 +49,10 @@ public final class GroupHandlers {
                 context.apiVersion(),
                 context.clientId() == null ? "" : context.clientId(),
                 context.clientAddress().toString(),
-                topic -> context.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic),
+                (topics, answer) -> context.whenDecided(client -> topics.stream()
+                                .filter(topic -> client.allowsQuietly(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
+                                .collect(Collectors.toSet()))
+                        .whenComplete(answer),
                 context.principal().text());
     }
 }

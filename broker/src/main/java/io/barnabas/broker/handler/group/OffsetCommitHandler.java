@@ -13,6 +13,7 @@ import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.OffsetCommitRequest;
@@ -79,5 +80,10 @@ final class OffsetCommitHandler extends AbstractHandler<OffsetCommitRequest> {
     @Override
     public OffsetCommitResponse failure(RequestContext context, OffsetCommitRequest request, ErrorCode error) {
         return GroupShard.refused(request, error);
+    }
+
+    @Override
+    public String topicName(Uuid topicId) {
+        return cluster.topicName(topicId);
     }
 }

@@ -79,11 +79,10 @@ final class ShareGroupDescribeHandler extends AbstractHandler<ShareGroupDescribe
     }
 
     private static boolean isVisible(RequestContext context, DescribedGroup group) {
-        return group.members().stream()
+        return context.allowsToDescribeAll(group.members().stream()
                 .flatMap(member -> member.assignment().topicPartitions().stream())
                 .map(ShareGroupDescribeResponse.TopicPartitions::topicName)
-                .distinct()
-                .allMatch(topic -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+                .distinct());
     }
 
     private static DescribedGroup hidden(DescribedGroup group) {

@@ -15,6 +15,7 @@ import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.transactions.TransactionSupport;
 import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.OffsetCommitRequest;
@@ -129,5 +130,10 @@ final class TxnOffsetCommitHandler extends AbstractHandler<TxnOffsetCommitReques
     public TxnOffsetCommitResponse failure(RequestContext context, TxnOffsetCommitRequest request, ErrorCode error) {
         return response(
                 context.apiVersion(), GroupShard.refused(new OffsetCommitRequest().topics(topics(request)), error));
+    }
+
+    @Override
+    public String topicName(Uuid topicId) {
+        return cluster.topicName(topicId);
     }
 }

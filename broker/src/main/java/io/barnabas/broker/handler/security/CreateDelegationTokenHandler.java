@@ -85,4 +85,9 @@ final class CreateDelegationTokenHandler
         }
         return response;
     }
+
+    @Override
+    public void foresee(RequestContext context, CreateDelegationTokenRequest request) {
+        check(context, request);
+    }
 }

@@ -1,11 +1,13 @@
 package io.barnabas.broker.handler.security;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.security.acl.PluginAclStore;
 import io.barnabas.broker.security.token.TokenIssuer;
 import io.barnabas.broker.security.token.TokenSecret;
 import io.barnabas.broker.security.users.ScramRecords;
@@ -36,14 +38,16 @@ import io.barnabas.storage.runtime.Clock;
 final class LocalChanges {
     private final Controller controller;
     private final boolean enforcesAcls;
+    private final Optional<PluginAclStore> plugin;
     /** Null if tokens are turned off. */
     private final TokenRules tokens;
 
     /** Created for the first request that needs it. Guarded by this object. */
     private HostLookups hosts;
 
-    LocalChanges(BrokerConfig config, Controller controller, Clock clock) {
+    LocalChanges(BrokerConfig config, Controller controller, Clock clock, Optional<PluginAclStore> plugin) {
         this.controller = controller;
+        this.plugin = plugin;
         enforcesAcls = config.enforcesAcls();
         var secret = TokenSecret.of(config);
         tokens = secret == null ? null : new TokenIssuer(config, secret, clock);
@@ -54,6 +58,9 @@ final class LocalChanges {
     }
 
     CompletionStage<CreateAclsResponse> createAcls(RequestContext context, CreateAclsRequest request) {
+        if (plugin.isPresent()) {
+            return plugin.get().create(context, request);
+        }
         return enforcesAcls
                 ? by(context).createAcls(request)
                 : CompletableFuture.completedFuture(
@@ -61,6 +68,9 @@ final class LocalChanges {
     }
 
     CompletionStage<DeleteAclsResponse> deleteAcls(RequestContext context, DeleteAclsRequest request) {
+        if (plugin.isPresent()) {
+            return plugin.get().delete(context, request);
+        }
         return enforcesAcls
                 ? by(context).deleteAcls(request)
                 : CompletableFuture.completedFuture(

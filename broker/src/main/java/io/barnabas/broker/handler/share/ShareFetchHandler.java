@@ -2,8 +2,10 @@ package io.barnabas.broker.handler.share;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -11,12 +13,14 @@ import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.Cost;
 import io.barnabas.broker.request.Ordering;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.request.ResourceType;
 import io.barnabas.broker.share.partition.DeliveredRecords;
 import io.barnabas.broker.share.session.ShareSession;
 import io.barnabas.broker.share.session.ShareSessions;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.Uuid;
+import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ShareFetchRequest;
 import io.barnabas.protocol.message.ShareFetchResponse;
@@ -149,6 +153,18 @@ public final class ShareFetchHandler extends AbstractHandler<ShareFetchRequest> 
     public void discard(ApiMessage response) {
         for (var topic : ((ShareFetchResponse) response).responses()) {
             topic.partitions().forEach(partition -> DeliveredRecords.drop(partition.records()));
+        }
+    }
+
+    @Override
+    public void foresee(RequestContext context, ShareFetchRequest request) {
+        if (request.groupId() != null && context.allows(AclOperation.READ, ResourceType.GROUP, request.groupId())) {
+            Stream.concat(
+                            request.topics().stream().map(topic -> topic.topicId()),
+                            requests.sessions().topicIds(request.groupId(), request.memberId()).stream())
+                    .map(this::topicName)
+                    .filter(Objects::nonNull)
+                    .forEach(topic -> context.allows(AclOperation.READ, ResourceType.TOPIC, topic));
         }
     }
 }

@@ -94,15 +94,14 @@ final class StreamsGroupDescribeHandler extends AbstractHandler<StreamsGroupDesc
 
     private static boolean isVisible(RequestContext context, DescribedGroup group) {
         return group.topology() == null
-                || group.topology().subtopologies().stream()
+                || context.allowsToDescribeAll(group.topology().subtopologies().stream()
                         .flatMap(one -> Stream.concat(
                                 Stream.concat(one.sourceTopics().stream(), one.repartitionSinkTopics().stream()),
                                 Stream.concat(
                                                 one.repartitionSourceTopics().stream(),
                                                 one.stateChangelogTopics().stream())
                                         .map(TopicInfo::name)))
-                        .distinct()
-                        .allMatch(topic -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+                        .distinct());
     }
 
     private static DescribedGroup failed(String group, ErrorCode error) {

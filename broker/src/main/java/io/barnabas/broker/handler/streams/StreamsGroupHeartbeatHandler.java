@@ -72,7 +72,7 @@ final class StreamsGroupHeartbeatHandler extends AbstractHandler<StreamsGroupHea
                         (shard, now, pending) -> shard.protocol(StreamsProtocol.class)
                                 .heartbeat(now, caller, request, missing::set, pending),
                         error -> failure(context, request, error))
-                .thenApply(response -> create(context, request.groupId(), missing.get(), response));
+                .thenCompose(response -> create(context, request.groupId(), missing.get(), response));
     }
 
     private Optional<Refusal> refusalOfTopics(RequestContext context, StreamsGroupHeartbeatRequest request) {
@@ -87,13 +87,12 @@ final class StreamsGroupHeartbeatHandler extends AbstractHandler<StreamsGroupHea
                 .filter(Objects::nonNull)
                 .findFirst()
                 .map(why -> new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, why))
-                .or(() ->
-                        names.stream().allMatch(name -> context.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, name))
-                                ? Optional.empty()
-                                : Optional.of(new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null)));
+                .or(() -> context.allowsToDescribeAll(names.stream())
+                        ? Optional.empty()
+                        : Optional.of(new Refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, null)));
     }
 
-    private StreamsGroupHeartbeatResponse create(
+    private CompletionStage<StreamsGroupHeartbeatResponse> create(
             RequestContext context,
             String groupId,
             List<CreatableTopic> missing,
@@ -101,16 +100,25 @@ final class StreamsGroupHeartbeatHandler extends AbstractHandler<StreamsGroupHea
         for (var status : response.status()) {
             if (status.statusCode() == HeartbeatStatus.MISSING_INTERNAL_TOPICS.code()) {
                 long pauseMs = streams.settingsOf(groupId).heartbeatIntervalMs();
-                topics.create(context, missing, pauseMs)
-                        .ifPresent(obstacle -> status.statusDetail(status.statusDetail() + "; " + obstacle));
+                // Nothing is created until all topics are allowed.
+                return context.whenDecided(client -> topics.create(client, missing, pauseMs))
+                        .thenApply(found -> {
+                            found.ifPresent(obstacle -> status.statusDetail(status.statusDetail() + "; " + obstacle));
+                            return response;
+                        });
             }
         }
-        return response;
+        return CompletableFuture.completedFuture(response);
     }
 
     @Override
     public StreamsGroupHeartbeatResponse failure(
             RequestContext context, StreamsGroupHeartbeatRequest request, ErrorCode error) {
         return new StreamsGroupHeartbeatResponse().errorCode(error.code());
+    }
+
+    @Override
+    public void foresee(RequestContext context, StreamsGroupHeartbeatRequest request) {
+        refusalOfTopics(context, request);
     }
 }

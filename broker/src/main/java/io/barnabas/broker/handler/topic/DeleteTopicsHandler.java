@@ -99,4 +99,9 @@ public final class DeleteTopicsHandler extends AbstractHandler<DeleteTopicsReque
         }
         return response;
     }
+
+    @Override
+    public String topicName(Uuid topicId) {
+        return cluster.topicName(topicId);
+    }
 }

@@ -83,6 +83,13 @@ public final class MetadataHandler extends AbstractHandler<MetadataRequest> {
         }
         var missing = new LinkedHashSet<String>();
         response.topics(topics(context, request, missing));
+        if (!missing.isEmpty() && context.decidesLater()) {
+            // This method is called again while a question is open. Only the last call may create topics.
+            withOperations(context, request, response);
+            if (context.hasOpenQuestions()) {
+                return CompletableFuture.completedFuture(response);
+            }
+        }
         return created(context, missing)
                 .thenApply(done -> withOperations(context, request, withCreated(context, response, missing)));
     }

@@ -103,4 +103,9 @@ final class InitProducerIdHandler extends AbstractHandler<InitProducerIdRequest>
     public InitProducerIdResponse failure(RequestContext context, InitProducerIdRequest request, ErrorCode error) {
         return TransactionShard.refusedInit(error);
     }
+
+    @Override
+    public void foresee(RequestContext context, InitProducerIdRequest request) {
+        refusal(context, request.transactionalId());
+    }
 }

@@ -64,6 +64,22 @@ final class AuditLog {
         }
     }
 
+    /** A plugin writes its own audit log. */
+    void refusedByPlugin() {
+        refusals.increment();
+    }
+
+    void pluginFailed(RequestContext context, String failure) {
+        refusals.increment();
+        if (hasBudget(context)) {
+            LOG.error(
+                    "{} of {} is refused, because the authorizer has failed: {}",
+                    context.api().title(),
+                    printable(context.principal().text()),
+                    printable(failure));
+        }
+    }
+
     /** Explains why a quorum does not form if its nodes are not super users. */
     void tooEarly(RequestContext context) {
         if (hasBudget(context)) {

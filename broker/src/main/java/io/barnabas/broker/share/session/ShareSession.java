@@ -11,6 +11,7 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.share.partition.SharePartition;
 import io.barnabas.broker.share.partition.SharePartitions;
 import io.barnabas.protocol.PartitionId;
+import io.barnabas.protocol.Uuid;
 
 /** The partitions of one member on this broker, and the epoch of its next request. Any thread. */
 public final class ShareSession {
@@ -182,5 +183,9 @@ public final class ShareSession {
             entry.share.leave();
             entry.share = null;
         }
+    }
+
+    synchronized List<Uuid> topicIds() {
+        return entries.keySet().stream().map(PartitionId::topicId).distinct().toList();
     }
 }

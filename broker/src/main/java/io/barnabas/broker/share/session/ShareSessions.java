@@ -9,6 +9,7 @@ import io.barnabas.broker.pool.EvictingPool;
 import io.barnabas.broker.pool.PoolSizes;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.PartitionId;
+import io.barnabas.protocol.Uuid;
 
 /**
  * The share sessions of this broker, by group and member. When their number or their memory is at the limit, the
@@ -140,5 +141,11 @@ public final class ShareSessions {
         slots.remove(session);
         memory.remove(session);
         session.end(releasesRecords);
+    }
+
+    /** The topics in a member's session; none if it has no session. */
+    public synchronized List<Uuid> topicIds(String groupId, String memberId) {
+        var session = sessions.get(new Key(groupId, memberId));
+        return session == null ? List.of() : session.topicIds();
     }
 }

@@ -2,6 +2,7 @@ package io.barnabas.broker.coordinator.group;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,7 +46,7 @@ public record FakeTopics(Map<String, TopicFacts> byName, long version, long crea
                     regex,
                     wanted.topics().names().stream()
                             .filter(Pattern.compile(regex).asMatchPredicate())
-                            .filter(wanted.caller().seesTopic())
+                            .filter(topic -> isVisible(wanted, topic))
                             .collect(Collectors.toSet()));
         }
         return shard.protocol(ConsumerGroupProtocol.class).resolve(now, wanted, matches);
@@ -81,5 +82,11 @@ public record FakeTopics(Map<String, TopicFacts> byName, long version, long crea
     @Override
     public Collection<String> names() {
         return byName.keySet();
+    }
+
+    private static boolean isVisible(RegexesWanted wanted, String topic) {
+        var seen = new HashSet<String>();
+        wanted.caller().visibleTopics().filter(Set.of(topic), (visible, failure) -> seen.addAll(visible));
+        return seen.contains(topic);
     }
 }

@@ -94,7 +94,7 @@ class GroupAccountsTest {
     }
 
     private static Caller caller(String principal, int version) {
-        return new Caller((short) version, "client", "/h", topic -> true, principal);
+        return new Caller((short) version, "client", "/h", (topics, answer) -> answer.accept(topics, null), principal);
     }
 
     private static OffsetCommitRequest commitOf(String group, int partitions, String note) {

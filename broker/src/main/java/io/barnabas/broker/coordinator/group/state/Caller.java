@@ -10,14 +10,14 @@ import io.barnabas.broker.coordinator.StateOwners;
  * @param apiVersion version of the request
  * @param clientId empty if the client gave none
  * @param clientHost as Kafka records it: a slash and the address
- * @param seesTopic returns whether the client may see the topic with this name. May also be called after the request
+ * @param visibleTopics may also be called after the request
  *     has been answered
  */
 public record Caller(
-        short apiVersion, String clientId, String clientHost, Predicate<String> seesTopic, String principal) {
+        short apiVersion, String clientId, String clientHost, TopicVisibility visibleTopics, String principal) {
     /** A client without authentication. */
     public Caller(short apiVersion, String clientId, String clientHost, Predicate<String> seesTopic) {
-        this(apiVersion, clientId, clientHost, seesTopic, StateOwners.ANONYMOUS_PRINCIPAL);
+        this(apiVersion, clientId, clientHost, TopicVisibility.of(seesTopic), StateOwners.ANONYMOUS_PRINCIPAL);
     }
 
     /** A client that may see all topics. */

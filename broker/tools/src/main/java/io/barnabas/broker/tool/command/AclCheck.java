@@ -127,6 +127,13 @@ final class AclCheck {
             return new Verdict(true, "NO_AUTHORIZER", "The broker has no authorizer.", Optional.empty());
         }
         var settings = settings(client);
+        var authorizer = settings.get("authorizer.class.name");
+        if (authorizer != null && !authorizer.isBlank() && !AclRules.KAFKA_AUTHORIZERS.contains(authorizer.strip())) {
+            throw new ApiException(
+                    ErrorCode.INVALID_REQUEST,
+                    "The authorizer " + TerminalEscapes.name(authorizer)
+                            + " has rules of its own, so the ACLs do not tell what a user may do. Try the operation as that user.");
+        }
         Map<AclBinding, AclBinding> byRule = new LinkedHashMap<>();
         acls.forEach(acl -> byRule.put(rule(acl, isLeftOut(acl) ? NOWHERE : acl.host()), acl));
         var decision = decide(

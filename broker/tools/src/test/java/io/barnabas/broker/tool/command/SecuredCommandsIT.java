@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 
+import io.barnabas.broker.security.acl.MoodySettings;
 import io.barnabas.broker.testing.TestAuthority;
 import io.barnabas.broker.testing.TestAuthority.Format;
 import io.barnabas.broker.testing.TestBroker;
@@ -435,5 +436,14 @@ class SecuredCommandsIT {
         foreign.putAll(new TestAuthority(folder, "CN=Other").trust(Format.PEM));
         write("foreign", foreign);
         assertSays("certificate", as("foreign", "", "kafka-get-offsets"));
+    }
+
+    @Test
+    void aclCheckDoesNotGuessWhatAPluginDecides(@TempDir Path home) throws Exception {
+        try (var other = TestBroker.start(home.resolve("data"), MoodySettings.of(home))) {
+            var answer = new Running(other.bootstrapServers(), "", "acl check shop read topic:orders").answer();
+            assertEquals(1, answer.code(), answer::toString);
+            assertTrue(answer.toString().contains("MoodyAuthorizer has rules of its own"), answer::toString);
+        }
     }
 }

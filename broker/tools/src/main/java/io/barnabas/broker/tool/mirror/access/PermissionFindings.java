@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -188,12 +189,23 @@ final class PermissionFindings {
                                         "network " + host,
                                         "ACLs of the source have the host " + host
                                                 + ". Before Kafka 4.4 a network matches nobody, but here it does. Remove them there.")));
-        if (both.target().hidesAcls()
+        var plugin = both.target().hidesAcls()
+                ? Optional.<String>empty()
+                : both.target().settings().foreignClass();
+        if (plugin.isPresent()) {
+            doubts.add(
+                    unknown(
+                            "authorizer here " + plugin.get(),
+                            "This cluster's authorizer " + plugin.get()
+                                    + " may allow or deny more than its ACLs say. Compare its rules with the source's yourself."));
+        } else if (both.target().hidesAcls()
+                || both.target().settings().className().isEmpty()
                 || both.target().settings().allowsEveryone().isEmpty()) {
             doubts.add(unknown(
                     "target",
                     "The permissions here cannot be read. The user needs DESCRIBE and DESCRIBE_CONFIGS on this cluster,"
-                            + " and all its brokers the same " + AuthorizerSettings.ALLOW_EVERYONE + "."));
+                            + " and all its brokers the same authorizer and " + AuthorizerSettings.ALLOW_EVERYONE
+                            + "."));
         }
         return doubts;
     }

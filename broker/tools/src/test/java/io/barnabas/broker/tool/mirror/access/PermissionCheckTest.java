@@ -209,4 +209,14 @@ class PermissionCheckTest {
         source.topics.forEach(topic -> target.copies.put(topic, MirrorTopicState.COPYING));
         assertEquals(findings, new PermissionCheck(command()).now(source.topics));
     }
+
+    @Test
+    void anAuthorizerPluginHereHoldsBackTopicsAndGrants() {
+        source.has("allow ann read topic:pay-*");
+        target.configs.put("authorizer.class.name", "com.example.Roles");
+        target.configs.put(AuthorizerSettings.ALLOW_EVERYONE, "false");
+        assertEquals(PAYROLL, sync(PAYROLL).heldTopics());
+        assertEquals(List.of(), aclsHere());
+        assertCutOverSays("This cluster's authorizer com.example.Roles");
+    }
 }
