@@ -368,8 +368,12 @@ public final class EffectiveKeys {
             "transaction.partition.verification.enable");
 
     /** A dynamic config of these keys and of those of SASL is accepted, but not used. */
-    private static final Set<String> OF_THE_FILE_ONLY =
-            Set.of("config.providers", "num.io.threads", "num.network.threads", "num.replica.fetchers");
+    private static final Set<String> OF_THE_FILE_ONLY = Set.of(
+            "config.providers",
+            "num.io.threads",
+            "num.network.threads",
+            "num.replica.fetchers",
+            "principal.builder.class");
 
     /** Besides those of TLS, these keys can be changed for one listener. */
     private static final Set<String> LIMITS_OF_LISTENER = Set.of("max.connection.creation.rate", "max.connections");
