@@ -11,6 +11,7 @@ import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.client.security.ClientSecurity;
 import io.barnabas.broker.client.security.ScramAlgorithm;
 import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.ListenerPlugins;
 import io.barnabas.broker.config.SecurityProtocol;
 import io.barnabas.broker.controlplane.NodeConfig;
 import io.barnabas.broker.security.sasl.oauth.OAuthServer;
@@ -25,6 +26,7 @@ import io.barnabas.protocol.acl.AclBinding;
  * @param tls of the connections to brokers, without a login
  * @param acls those that are enforced
  * @param mayGoByAddress whether a plugin decides, and the operator has not named a listener for visitors
+ * @param hasBuilder whether ACLs see the principal of a builder, which the page cannot know
  * @param hasScram whether a user has a password for a mechanism in the metadata
  * @param believesUnsigned whether anybody can write a token that the listener accepts
  * @param whyClosed empty while the page is open
@@ -35,6 +37,7 @@ record PageAccess(
         Supplier<ClientSecurity> tls,
         Supplier<Collection<AclBinding>> acls,
         boolean mayGoByAddress,
+        boolean hasBuilder,
         BiPredicate<String, String> hasScram,
         BooleanSupplier believesUnsigned,
         Supplier<Optional<String>> whyClosed) {
@@ -43,6 +46,7 @@ record PageAccess(
             List.of(),
             () -> ClientSecurity.NONE,
             List::of,
+            false,
             false,
             (user, mechanism) -> false,
             () -> false,
@@ -56,6 +60,9 @@ record PageAccess(
         var nodeConfig = new NodeConfig(config);
         // A controller's own configuration does not show whether the brokers are secured.
         boolean asksBrokers = !config.isBroker() && config.pageListenerName().isEmpty();
+        boolean hasBuilder = config.enforcesAcls()
+                && listener.flatMap(used -> ListenerPlugins.builder(config, used.name()))
+                        .isPresent();
         return new PageAccess(
                 config.isSecured(),
                 listener.map(PageListener::mechanisms).orElse(List.of()),
@@ -64,7 +71,9 @@ record PageAccess(
                                 () -> nodeConfig.at(image.get()), listener.get().name())
                         : OPEN.tls,
                 config.enforcesAcls() ? () -> image.get().acls().all() : OPEN.acls,
-                config.hasAuthorizerPlugin() && config.pageListenerName().isEmpty(),
+                (config.hasAuthorizerPlugin() || hasBuilder)
+                        && config.pageListenerName().isEmpty(),
+                hasBuilder,
                 (user, mechanism) -> ScramAlgorithm.named(mechanism)
                         .map(scram -> image.get().scram().credential(user, scram.type()))
                         .isPresent(),
@@ -82,6 +91,7 @@ record PageAccess(
                 () -> tls.get().expecting(address.host(), address.port(), name),
                 acls,
                 mayGoByAddress,
+                hasBuilder,
                 hasScram,
                 believesUnsigned,
                 whyClosed);

@@ -152,12 +152,13 @@ final class VisitorAuthenticator {
         if (access.mayGoByAddress()) {
             throw new ApiException(
                     ErrorCode.SECURITY_DISABLED,
-                    "The authorizer may go by a client's address, and cannot see yours through this page. Open it on the"
+                    "A plugin may go by a client's address, and cannot see yours through this page. Open it on the"
                             + " machine of the node, or set admin.page.listener.name to a listener where addresses give no rights.");
         }
         for (var acl : access.acls().get()) {
             if (!acl.host().equals(ANYBODY)
                     && (user == null
+                            || access.hasBuilder()
                             || acl.principal().equals("User:" + user)
                             || acl.principal().equals("User:" + ANYBODY))) {
                 throw new ApiException(

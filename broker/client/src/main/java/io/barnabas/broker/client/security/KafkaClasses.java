@@ -9,7 +9,7 @@ public final class KafkaClasses {
 
     private KafkaClasses() {}
 
-    /** @param known names below {@code org.apache.kafka.common.security} */
+    /** Takes the known names as {@link #named} does. */
     public static boolean isOneOf(String name, String... known) {
         return name.startsWith(PACKAGE) && List.of(known).contains(name.substring(PACKAGE.length()));
     }

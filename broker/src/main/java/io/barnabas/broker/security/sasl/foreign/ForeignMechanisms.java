@@ -112,7 +112,7 @@ public final class ForeignMechanisms {
                 handler, () -> new ForeignDialog(plugins, MAX_TOKEN_BYTES, () -> create.call(handler.callbacks())));
     }
 
-    /** @param stored has the users, unless a handler replaces them */
+    /** Takes the users from the built-in mechanism, unless a handler replaces them. */
     public ServerMechanism scram(ScramServer stored) {
         var handler = usersHandler().map(name -> handler(name, JaasLookup.SCRAM_MODULE, Map.of()));
         var algorithms = plugins.load(KAFKAS + "scram.internals.ScramMechanism");
