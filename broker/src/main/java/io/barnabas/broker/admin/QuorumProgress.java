@@ -35,7 +35,7 @@ public final class QuorumProgress implements MetricSource {
         countedRecords = node.metadata().appliedRecords();
     }
 
-    /** @param node has started, so that what it has read from its disk does not count */
+    /** Begins to measure. The node must have started, so that what it has read from its disk does not count */
     public static QuorumProgress of(MetadataNode node, int nodeId, LongSupplier nanoTime) {
         var progress = new QuorumProgress(node, nodeId, () -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong()));
         node.onLead(progress::noteLeader);

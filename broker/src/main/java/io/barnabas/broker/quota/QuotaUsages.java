@@ -2,6 +2,7 @@ package io.barnabas.broker.quota;
 
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -66,9 +67,11 @@ final class QuotaUsages {
         var listed = new ArrayList<>(ofKnown.latest(MAX_LISTED));
         listed.addAll(ofInvented.latest(MAX_LISTED - listed.size()));
         var series = QuotaSeries.of(type);
-        for (var pot : listed) {
-            series.list(pot.getKey().user(), pot.getKey().clientId(), pot.getValue(), sink);
-        }
+        var byOwner = new TreeMap<Owner, QuotaUsage>();
+        // A client id that has got or lost a quota of its own has a pot of each kind, and uses only one.
+        listed.forEach(pot -> byOwner.merge(
+                pot.getKey(), pot.getValue(), (one, other) -> one.perSecond() >= other.perSecond() ? one : other));
+        byOwner.forEach((owner, pot) -> series.list(owner.user(), owner.clientId(), pot, sink));
     }
 
     int size() {

@@ -28,6 +28,15 @@ class QuotaSeriesTest {
     }
 
     @Test
+    void aClientThatGetsAQuotaOfItsOwnShowsItsNewPot() {
+        var usages = usages(QuotaType.FETCH);
+        usages.share("other", "app");
+        usages.use(Map.of(HandRunQuotas.client("app"), Map.of(QuotaType.FETCH.key(), 100.0)));
+        usages.share("other", "app").pot().add(50, 100);
+        assertEquals(5, DeclaredValues.of(usages::listMetrics).get("Fetch byte-rate app"));
+    }
+
+    @Test
     void mutationsHaveARate() {
         var usages = usages(QuotaType.MUTATION);
         var pot = usages.share("other", "app").pot();
