@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  */
 public interface MetricSink {
 
-    /** @param value for a meter or a rate, the count so far; for a histogram, the number of values, which are all 0 */
+    /** Adds a series. For a meter or a rate, the value is the count so far; for a histogram, the number of values, which are all 0 */
     void add(KafkaMetric metric, DoubleSupplier value, String... tagValues);
 
     /** Adds the attributes STEM-total and STEM-rate of one growing count. */
