@@ -559,7 +559,7 @@
                     <exclude>org.apache.kafka:*:*:*:runtime</exclude>
                     <exclude>org.apache.kafka:*:*:*:provided</exclude>
                   </excludes>
-                  <message>See docs/internals/architecture.md, Dependencies, for what may be used and why.</message>
+                  <message>See broker/dependencies.md for what may be used and why.</message>
                 </bannedDependencies>
               </rules>
             </configuration>

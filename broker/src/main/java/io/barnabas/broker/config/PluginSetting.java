@@ -13,11 +13,13 @@ public record PluginSetting(String key, String className) {
             Pattern.compile(".*\\.(class|class\\.name|reporters)|(.*\\.)?security\\.providers");
     private static final Pattern OF_KAFKA = Pattern.compile("(org\\.apache\\.kafka|kafka)\\..*");
 
+    private static final String LOGIN_HANDLER = "sasl.login.callback.handler.class";
     private static final Set<String> LOADED_KEYS = Set.of(
             "alter.config.policy.class.name",
             "authorizer.class.name",
             "create.topic.policy.class.name",
             "principal.builder.class",
+            "sasl.oauthbearer.jwt.validator.class",
             "sasl.server.callback.handler.class");
 
     /** With our alternatives. */
@@ -60,7 +62,8 @@ public record PluginSetting(String key, String className) {
 
     public PluginSupport support() {
         var base = ConfigSynonyms.withoutPrefix(key);
-        if (LOADED_KEYS.contains(base) || ConfigProviders.isKeyOfProvider(key)) {
+        boolean fetchesTokens = key.equals(LOGIN_HANDLER) || key.endsWith(".oauthbearer." + LOGIN_HANDLER);
+        if (LOADED_KEYS.contains(base) || fetchesTokens || ConfigProviders.isKeyOfProvider(key)) {
             return PluginSupport.LOADED;
         }
         return REFUSED_KEYS.containsKey(base) || base.startsWith("sasl.")
