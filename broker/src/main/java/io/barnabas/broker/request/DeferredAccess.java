@@ -1,7 +1,7 @@
 package io.barnabas.broker.request;
 
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -26,7 +26,7 @@ final class DeferredAccess implements Authorizer {
 
     private final DeferredAuthorizer authorizer;
     private final Map<ContextIdentity, RequestDecisions> inProgress = new ConcurrentHashMap<>();
-    private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private final Map<DecisionRounds, CompletableFuture<?>> unanswered = new ConcurrentHashMap<>();
 
     /** Completes when the last request that may overlap has begun. Fails if no later one may, as it would overtake. */
     private final AtomicReference<CompletableFuture<Void>> lastTurn =
@@ -74,8 +74,8 @@ final class DeferredAccess implements Authorizer {
         // Unlike thenComposeAsync, handleAsync also passes a failure on without recursion.
         var answer = before.isDone()
                 ? before.thenCompose(begin)
-                : before.handleAsync((ready, failure) -> before.thenCompose(begin), rounds.threads)
-                        .thenCompose(Function.identity());
+                : before.handleAsync((ready, failure) -> null, rounds.threads)
+                        .thenCompose(ended -> before.thenCompose(begin));
         return answer.whenComplete((response, failure) -> {
             rounds.end();
             if (CompletableFutures.unwrap(failure) instanceof MissingDecision missing) {
@@ -147,12 +147,12 @@ final class DeferredAccess implements Authorizer {
             }
             var questions = decisions.takeOpen();
             var answer = authorizer.ask(context, questions);
-            unanswered.add(answer);
+            unanswered.put(this, answer);
             if (isClosed) {
                 closed();
             }
             return answer.handle((allowed, failure) -> {
-                unanswered.remove(answer);
+                unanswered.remove(this);
                 if (failure != null) {
                     var cause = CompletableFutures.unwrap(failure);
                     throw lacksErrorField ? new MissingDecision(cause.getMessage()) : new CompletionException(cause);
@@ -171,8 +171,9 @@ final class DeferredAccess implements Authorizer {
     /** A client may leave without waiting for the response, but must not fill the memory so. */
     void closed() {
         isClosed = true;
-        for (var answer : unanswered) {
-            if (!unanswered.remove(answer)) {
+        for (var request : List.copyOf(unanswered.keySet())) {
+            var answer = unanswered.remove(request);
+            if (answer == null) {
                 continue;
             }
             if (authorizer.withoutClient.tryAcquire()) {

@@ -33,7 +33,7 @@ final class RequestDecisions {
     /** Null if it is not decided. */
     synchronized Boolean find(AccessQuestion question) {
         var answer = answers.get(question);
-        return answer != null || outer == null ? answer : outer.find(question);
+        return (answer != null || outer == null) ? answer : outer.find(question);
     }
 
     /** A question that is not decided is noted as open, and denied for now. */

@@ -48,7 +48,7 @@ final class AuthorizerCalls {
                 timeoutMs,
                 () -> result.completeExceptionally(
                         new MissingDecision("the authorizer has not answered within request.timeout.ms=" + timeoutMs)));
-        var call = threads.call(context.principal().text(), () -> CompletableFuture.completedFuture(code)
+        var call = threads.call(context.principal().text(), () -> CompletableFuture.completedStage(code)
                 .thenCompose(foreign -> plugins.call("The authorizer", foreign))
                 .handle((value, failure) -> failure == null
                         ? result.complete(value)

@@ -52,7 +52,7 @@ public final class EnforcedAcls implements AutoCloseable {
         }
     }
 
-    /** @param ports to which the listeners are bound */
+    /** Starts a plugin, and tells it the ports to which the listeners are bound */
     public void start(String clusterId, Map<String, Integer> ports) {
         plugin.ifPresent(authorizer -> authorizer.start(clusterId, ports));
     }

@@ -50,6 +50,7 @@ final class PluginAclMutator {
                 .constructor(plugins.kafka(ForeignAcls.BINDING).type());
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The plugin gets the futures.
     void giveTo(Object plugin) {
         var type = plugins.kafka("metadata.authorizer.AclMutator");
         var mutator = type.implement(Map.of(

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /** Says which topics a client may see. The answer may come later, on any thread. */
 @FunctionalInterface
 public interface TopicVisibility {
-    /** @param answer gets the visible topics and null, or null and the reason why they are not known */
+    /** Never blocks. The answer is the visible topics and null, or null and the reason why they are not known */
     void filter(Set<String> topics, BiConsumer<Set<String>, Throwable> answer);
 
     static TopicVisibility of(Predicate<String> seesTopic) {
