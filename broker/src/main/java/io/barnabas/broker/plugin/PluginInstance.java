@@ -69,6 +69,10 @@ public final class PluginInstance implements AutoCloseable {
                 .call(reporter, context);
         var registry = loader.kafka("common.metrics.Metrics");
         metrics = registry.constructor().call();
+        // Each registry has this metric, so two nodes that start in one JVM would race for its MBean.
+        var count =
+                registry.method("metricName", String.class, String.class).call(metrics, "count", "kafka-metrics-count");
+        registry.method("removeMetric", count.getClass()).call(metrics, count);
         registry.method("addReporter", reporters.type()).call(metrics, reporter);
 
         var tags = new LinkedHashMap<String, String>();
