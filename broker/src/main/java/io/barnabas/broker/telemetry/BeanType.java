@@ -21,7 +21,7 @@ public record BeanType(String domain, String type, List<String> tags) {
     /** All threads serve all listeners, so a listener has one bean, as if it had one network thread. */
     public static final BeanType LISTENER = server("socket-server-metrics", "listener", "networkProcessor=0");
 
-    /** @param tags each a key, or {@code key=value} for a constant that only the bean has */
+    /** Each tag is a key, or {@code key=value} for a constant that only the bean has. */
     public static BeanType of(String domain, String type, String... tags) {
         return new BeanType(domain, type, List.of(tags));
     }
@@ -43,7 +43,7 @@ public record BeanType(String domain, String type, List<String> tags) {
         return gauge(name, Long.class, help);
     }
 
-    /** @param valueType that of Kafka's value: Byte, Short, Integer, Long, Double or String */
+    /** A gauge with the type of Kafka's value: Byte, Short, Integer, Long, Double or String. */
     public KafkaMetric gauge(String name, Class<?> valueType, String help) {
         return new KafkaMetric(this, name, Kind.GAUGE, valueType, "", help);
     }
@@ -77,7 +77,7 @@ public record BeanType(String domain, String type, List<String> tags) {
         return ofDoubles(name, Kind.ATTRIBUTE, help);
     }
 
-    /** @param valueType see {@link #gauge} */
+    /** An attribute with one of the types of {@link #gauge}. */
     public KafkaMetric attribute(String name, Class<?> valueType, String help) {
         return new KafkaMetric(this, name, Kind.ATTRIBUTE, valueType, "", help);
     }

@@ -9,9 +9,9 @@ import java.util.function.DoubleSupplier;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.Supplier;
 
+import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
-import io.prometheus.client.Collector.Type;
 
 /** Turns the series of {@link KafkaMetric}s into the Prometheus families of one scrape. For one thread. */
 final class PageSink implements MetricSink {
@@ -99,12 +99,13 @@ final class PageSink implements MetricSink {
         family.samples.add(new Sample(name.concat(suffix), labels, List.copyOf(tags.values()), value));
     }
 
-    private static Type typeOf(KafkaMetric metric) {
+    private static Collector.Type typeOf(KafkaMetric metric) {
         return switch (metric.kind()) {
-            case GAUGE, ATTRIBUTE, RATE -> Type.GAUGE;
-            case HISTOGRAM, SIZE_HISTOGRAM, TIMER -> Type.SUMMARY;
+            case GAUGE, ATTRIBUTE, RATE -> Collector.Type.GAUGE;
+            case HISTOGRAM, SIZE_HISTOGRAM, TIMER -> Collector.Type.SUMMARY;
             // Prometheus demands this ending of a counter.
-            case METER, TOTAL -> metric.prometheusName().endsWith("_total") ? Type.COUNTER : Type.UNKNOWN;
+            case METER, TOTAL ->
+                metric.prometheusName().endsWith("_total") ? Collector.Type.COUNTER : Collector.Type.UNKNOWN;
         };
     }
 }

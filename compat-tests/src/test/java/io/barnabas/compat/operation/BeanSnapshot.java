@@ -53,6 +53,7 @@ record BeanSnapshot(SortedMap<String, String> types, SortedMap<String, Long> sum
         return new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + port + "/jmxrmi");
     }
 
+    @SuppressWarnings("BanJNDI") // The nodes are those that the test has started.
     static BeanSnapshot read(Collection<JMXServiceURL> nodes, Predicate<String> isWanted)
             throws IOException, JMException {
         var snapshot = new BeanSnapshot(new TreeMap<>(), new TreeMap<>());
