@@ -72,7 +72,7 @@ final class PluginAclFeed {
             var after = newest;
             if (before != after) {
                 given = null;
-                if (before == null) {
+                if (before == null || hasRecreatedAcl(before, after)) {
                     load(after);
                 } else {
                     change(before, after);
@@ -80,6 +80,11 @@ final class PluginAclFeed {
                 given = after;
             }
         }
+    }
+
+    /** Kafka's authorizer refuses an ACL that it has under another id, and removing that first would leave a gap. */
+    private static boolean hasRecreatedAcl(AclsImage before, AclsImage after) {
+        return onlyIn(after, before).anyMatch(added -> before.contains(added.getValue()));
     }
 
     private void load(AclsImage image) {
