@@ -25,6 +25,7 @@ public record PluginSetting(String key, String className) {
     /** With our alternatives. */
     private static final Map<String, String> REFUSED_KEYS = Map.of(
             "client.quota.callback.class", "Use default quotas, and log.dir.min.free.bytes against full disks",
+            "group.consumer.assignors", "Use uniform or range",
             "replica.selector.class", "Use Kafka's RackAwareReplicaSelector",
             "security.providers", "Use the providers of the JDK",
             "ssl.engine.factory.class", "Use a keystore in the format JKS, PKCS12 or PEM");
@@ -40,9 +41,12 @@ public record PluginSetting(String key, String className) {
 
     /** Empty for most keys. */
     public static Stream<PluginSetting> in(String key, String value) {
-        return namesClasses(key)
+        // Assignors may also have short names.
+        boolean isOfAssignors = key.equals("group.consumer.assignors");
+        return namesClasses(key) || isOfAssignors
                 ? Stream.of(value.split(",", -1))
                         .map(String::strip)
+                        .filter(name -> !isOfAssignors || name.contains("."))
                         .filter(name ->
                                 !name.isEmpty() && !OF_KAFKA.matcher(name).matches())
                         .map(name -> new PluginSetting(key, name))

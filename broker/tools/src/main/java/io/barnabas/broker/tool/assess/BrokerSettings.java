@@ -29,6 +29,8 @@ final class BrokerSettings {
     private final Set<String> mechanisms = new TreeSet<>();
     private final Set<String> idle = new TreeSet<>();
     private final Set<String> effective = new TreeSet<>();
+    private final Set<String> hiddenClasses = new TreeSet<>();
+    private boolean hasPureBrokers;
     private boolean hasTokens;
 
     private BrokerSettings() {}
@@ -45,10 +47,15 @@ final class BrokerSettings {
     /** @param value null if it is a secret */
     private void sort(String name, String value) {
         var key = Objects.requireNonNullElse(ConfigSynonyms.listenerBase(name), name);
-        if (PluginSetting.namesClasses(key)) {
-            // Kafka hides the value of a key whose type it does not know.
-            PluginSetting.in(name, Objects.requireNonNullElse(value, "(hidden)"))
-                    .forEach(plugins::add);
+        var named =
+                PluginSetting.in(name, Objects.requireNonNullElse(value, "")).toList();
+        if (PluginSetting.namesClasses(key) && value == null) {
+            // Kafka hides the value of a key whose type it does not know, even if it names a class of Kafka.
+            hiddenClasses.add(name);
+        } else if (PluginSetting.namesClasses(key) || !named.isEmpty()) {
+            plugins.addAll(named);
+        } else if (key.equals("process.roles")) {
+            hasPureBrokers |= "broker".equals(value);
         } else if (key.equals("sasl.enabled.mechanisms") && value != null) {
             items(value).filter(mechanism -> !MECHANISMS.contains(mechanism)).forEach(mechanisms::add);
         } else if (key.equals("delegation.token.secret.key") || key.equals("delegation.token.master.key")) {
@@ -76,8 +83,21 @@ final class BrokerSettings {
 
     private void report(AssessmentReport report) {
         PluginSurvey.report(plugins, report);
+        report.add(
+                Section.UNSEEN,
+                "The classes in these keys. For any that is not Kafka's, see docs/reference/plugins.md",
+                hiddenClasses);
+        if (hasPureBrokers) {
+            report.add(Section.UNSEEN, "Plugins that only the controllers have, such as policies.");
+        }
+        boolean loadsPlugins =
+                plugins.stream().anyMatch(plugin -> plugin.support() == PluginSetting.PluginSupport.LOADED);
         report.add(Section.DIFFERENCES, "Clients cannot log in to Barnabas with these SASL mechanisms", mechanisms);
-        report.add(Section.DIFFERENCES, "These settings of the brokers have no effect in Barnabas", idle);
+        report.add(
+                Section.DIFFERENCES,
+                "These settings of the brokers have no effect in Barnabas"
+                        + (loadsPlugins ? ", unless a plugin reads them" : ""),
+                idle);
         report.add(
                 Section.DIFFERENCES,
                 "Settings of brokers are not copied. Make those of these that you need in the new cluster",

@@ -211,6 +211,29 @@ class ClusterAssessmentTest {
     }
 
     @Test
+    void doesNotJudgePluginsThatTheSourceHides() {
+        var retriever = "listener.name.a.oauthbearer.sasl.oauthbearer.jwt.retriever.class";
+        for (var key : List.of(retriever, "config.providers.env.class", "roles.store.class", "roles.url")) {
+            source.brokerConfigs.add(set(key, null).isSensitive(true));
+        }
+        source.brokerConfigs.add(set("authorizer.class.name", "com.example.Roles"));
+        source.brokerConfigs.add(set("process.roles", "broker"));
+
+        assertFalse(assess().json().get("obstacles").toString().contains(retriever));
+        assertSays(
+                "unseen", "[config.providers.env.class, " + retriever + ", roles.store.class]", "only the controllers");
+        assertSays("differences", "unless a plugin reads them, names=[roles.url]");
+    }
+
+    @Test
+    void anAssignorOfTheUserPreventsAMove() {
+        source.brokerConfigs.add(set("group.consumer.assignors", "range,com.example.Zones"));
+
+        assertSays("obstacles", "Use uniform or range, names=[group.consumer.assignors=com.example.Zones]");
+        assertFalse(assess().json().get("obstacles").toString().contains("=range"));
+    }
+
+    @Test
     void saysWhatDoesNotMove() {
         source.log("t", 0).write("a=1");
         source.topicConfigs.add(set("remote.storage.enable", "true"));
