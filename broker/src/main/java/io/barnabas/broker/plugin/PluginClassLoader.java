@@ -59,11 +59,12 @@ final class PluginClassLoader extends URLClassLoader {
         }
     }
 
-    /** SLF4J is shared, so that what a plugin logs is in the broker's log. */
+    /** SLF4J is shared, so that what a plugin logs is in the broker's log. Its extensions are the user's. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        return name.startsWith("org.slf4j.")
-                ? PluginClassLoader.class.getClassLoader().loadClass(name)
+        var ours = PluginClassLoader.class.getClassLoader();
+        return name.startsWith("org.slf4j.") && ours.getResource(name.replace('.', '/') + ".class") != null
+                ? ours.loadClass(name)
                 : super.loadClass(name, resolve);
     }
 }
