@@ -104,7 +104,8 @@ final class DeferredAccess implements Authorizer {
             this.lacksErrorField = lacksErrorField;
             context = new RequestContext(
                     outer.connection(), outer.api(), outer.apiVersion(), outer.correlationId(), outer.clientId());
-            decisions = new RequestDecisions(authorizer.decisions, of(outer));
+            decisions =
+                    new RequestDecisions(authorizer.decisions, outer.principal().text(), of(outer));
             threads = task -> outer.connection().resume(cost, task);
             inProgress.put(new ContextIdentity(context), decisions);
         }

@@ -15,13 +15,13 @@ public abstract class DeferredAuthorizer implements Authorizer {
     private static final int HEAP_BYTES_PER_DECISION = 8 * 256;
 
     /** Room for the decisions of all requests in progress. */
-    final Semaphore decisions;
+    final DecisionRoom decisions;
 
     /** Room for requests that wait although their client has left. Nothing else counts their memory. */
     final Semaphore withoutClient = new Semaphore(MOST_WITHOUT_CLIENT);
 
     protected DeferredAuthorizer(long heapBytes) {
-        decisions = new Semaphore((int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_DECISION));
+        decisions = new DecisionRoom(heapBytes / HEAP_BYTES_PER_DECISION);
     }
 
     /** Whether this is allowed without asking, because the nodes of the cluster must not wait for it. */

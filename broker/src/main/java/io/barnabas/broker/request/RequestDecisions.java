@@ -4,14 +4,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 
 /** What a {@link DeferredAuthorizer} has decided for one request, and what is still open. Any thread. */
 final class RequestDecisions {
     /** So many need no room, so that large requests cannot keep small ones out. */
     static final int UNCOUNTED = 100;
 
-    private final Semaphore room;
+    private final DecisionRoom room;
+    private final String principal;
     private final RequestDecisions outer;
     private final Map<AccessQuestion, Boolean> answers = new HashMap<>();
 
@@ -25,8 +25,9 @@ final class RequestDecisions {
     private int counted;
 
     /** @param outer those of the request of which this is a step; null if there is none */
-    RequestDecisions(Semaphore room, RequestDecisions outer) {
+    RequestDecisions(DecisionRoom room, String principal, RequestDecisions outer) {
         this.room = room;
+        this.principal = principal;
         this.outer = outer;
     }
 
@@ -52,7 +53,7 @@ final class RequestDecisions {
 
     private boolean takeRoom() {
         if (!lacksRoom && answers.size() + open.size() >= UNCOUNTED) {
-            lacksRoom = !room.tryAcquire();
+            lacksRoom = !room.tryTake(principal);
             counted += lacksRoom ? 0 : 1;
         }
         return !lacksRoom;
@@ -80,7 +81,9 @@ final class RequestDecisions {
     synchronized void release() {
         lacksRoom = true;
         answers.clear();
-        room.release(counted);
+        if (counted > 0) {
+            room.release(principal, counted);
+        }
         counted = 0;
     }
 }

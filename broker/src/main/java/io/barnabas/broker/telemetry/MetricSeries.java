@@ -1,12 +1,13 @@
 package io.barnabas.broker.telemetry;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /** A metric with a value for each of its tags that is not constant. */
-record MetricSeries(KafkaMetric metric, List<String> tagValues) {
+record MetricSeries(KafkaMetric metric, List<String> tagValues) implements Comparable<MetricSeries> {
 
     /** The tags in Kafka's order. As in Kafka, one with an empty value is left out. */
     Map<String, String> tags(boolean withConstants) {
@@ -22,6 +23,12 @@ record MetricSeries(KafkaMetric metric, List<String> tagValues) {
         }
         tags.values().removeIf(String::isEmpty);
         return tags;
+    }
+
+    /** Keeps a hash map fast if clients choose names with equal hash codes. Few series share their tags. */
+    @Override
+    public int compareTo(MetricSeries other) {
+        return Arrays.compare(tagValues.toArray(String[]::new), other.tagValues.toArray(String[]::new));
     }
 
     @Override

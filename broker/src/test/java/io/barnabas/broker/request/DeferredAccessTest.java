@@ -2,6 +2,7 @@ package io.barnabas.broker.request;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,7 @@ import io.barnabas.protocol.message.ListGroupsRequest;
 import io.barnabas.protocol.message.ListGroupsResponse;
 import io.barnabas.protocol.wire.ApiMessage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -42,6 +44,7 @@ class DeferredAccessTest {
         }
     };
     private Connection connection;
+    private ClientPrincipal principal = ClientPrincipal.ANONYMOUS;
     private int runs;
 
     @Test
@@ -87,14 +90,39 @@ class DeferredAccessTest {
 
     @Test
     void fullMemoryStopsOnlyLargeRequestsAndIsGivenBack() {
-        int room = allowsAll.decisions.availablePermits();
+        int room = (int) allowsAll.decisions.leftFor(principal.text());
         var large = delete(RequestDecisions.UNCOUNTED + room, context -> {});
         assertMissing(delete(RequestDecisions.UNCOUNTED + 1, context -> {}));
         var small = delete(RequestDecisions.UNCOUNTED, context -> {});
         answers.complete(null);
         CompletableFuture.allOf(large, small).join();
         assertEquals(2, runs);
-        assertEquals(room, allowsAll.decisions.availablePermits());
+        assertEquals(room, allowsAll.decisions.leftFor(principal.text()));
+    }
+
+    @Test
+    void aUserWhoseRequestsWaitLeavesRoomForOthers() {
+        CompletableFuture<?> last;
+        do {
+            last = delete(RequestDecisions.UNCOUNTED + 1, context -> {});
+        } while (!last.isDone());
+        assertMissing(last);
+        principal = ClientPrincipal.user("other", ClientPrincipal.Proof.CREDENTIALS);
+        var ofOther = delete(RequestDecisions.UNCOUNTED + 50, context -> {});
+        answers.complete(null);
+        assertInstanceOf(DeleteGroupsResponse.class, ofOther.join());
+    }
+
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void namesWithEqualHashCodesTakeNoQuadraticTime() {
+        int count = 1 << 16;
+        var questions = new HashSet<AccessQuestion>();
+        for (int i = count; i < 2 * count; i++) {
+            var name = Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB");
+            questions.add(new AccessQuestion(AclOperation.READ, ResourceType.TOPIC, name));
+        }
+        assertEquals(count, questions.size());
     }
 
     @Test
@@ -141,6 +169,7 @@ class DeferredAccessTest {
             }
         };
         connection = new Connection(1, "PLAINTEXT", InetAddress.getLoopbackAddress(), Runnable::run, allowsAll);
+        connection.authenticatedAs(principal);
         return Access.PER_RESOURCE
                 .call(handler, new RequestContext(connection, api, api.highestVersion(), 1, ""), request)
                 .toCompletableFuture();

@@ -136,7 +136,17 @@ final class FetchTarget {
      * @param topicId ZERO below v13
      * @param topic null from v13 on
      */
-    record Key(Uuid topicId, String topic, int partition) {
+    record Key(Uuid topicId, String topic, int partition) implements Comparable<Key> {
+        /** Keeps a hash map fast if a client sends partitions with equal hash codes. */
+        @Override
+        public int compareTo(Key other) {
+            int order = topicId.compareTo(other.topicId);
+            if (order == 0) {
+                order = Objects.toString(topic, "").compareTo(Objects.toString(other.topic, ""));
+            }
+            return order != 0 ? order : Integer.compare(partition, other.partition);
+        }
+
         // Written by hand, because the generated method would slow down the first request (see TopicPartition).
         @Override
         public boolean equals(Object other) {

@@ -1,5 +1,6 @@
 package io.barnabas.broker.handler.data;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -13,6 +14,7 @@ import io.barnabas.protocol.message.FetchRequest.FetchTopic;
 import io.barnabas.protocol.message.FetchRequest.ForgottenTopic;
 import io.barnabas.storage.log.ReadIsolation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -51,6 +53,18 @@ class FetchSessionsTest {
 
     private static Fetcher follower(int brokerId) {
         return new Fetcher(brokerId, 1, false, "", ReadIsolation.LOG_END, "User:alice");
+    }
+
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void namesWithEqualHashCodesTakeNoQuadraticTime() {
+        int count = 1 << 16;
+        var keys = new HashSet<FetchTarget.Key>();
+        for (int i = count; i < 2 * count; i++) {
+            var name = Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB");
+            keys.add(new FetchTarget.Key(Uuid.ZERO, name, 0));
+        }
+        assertEquals(count, keys.size());
     }
 
     @Test

@@ -21,8 +21,16 @@ public final class PolicyAnswers {
             new Refusal(ErrorCode.REQUEST_TIMED_OUT, "The policy has not judged this change.");
 
     private final Predicate<PolicyQuestion> hasPolicy;
-    private final Map<PolicyQuestion, Optional<Refusal>> answers = new HashMap<>();
-    private final Set<PolicyQuestion> open = new LinkedHashSet<>();
+    private final Map<QuestionKey, Optional<Refusal>> answers = new HashMap<>();
+    private final Set<QuestionKey> open = new LinkedHashSet<>();
+
+    /** Comparable, so that names with equal hash codes do not hold up the controller. Few questions share a name. */
+    private record QuestionKey(PolicyQuestion question) implements Comparable<QuestionKey> {
+        @Override
+        public int compareTo(QuestionKey other) {
+            return question.name().compareTo(other.question.name());
+        }
+    }
 
     public PolicyAnswers(Predicate<PolicyQuestion> hasPolicy) {
         this.hasPolicy = hasPolicy;
@@ -33,11 +41,12 @@ public final class PolicyAnswers {
         if (!hasPolicy.test(question)) {
             return null;
         }
-        if (!answers.containsKey(question)) {
-            open.add(question);
+        var key = new QuestionKey(question);
+        if (!answers.containsKey(key)) {
+            open.add(key);
             return UNANSWERED;
         }
-        return answers.get(question).orElse(null);
+        return answers.get(key).orElse(null);
     }
 
     /** Drops the records of a decision that lacks an answer. Its response must not reach the client then. */
@@ -46,11 +55,12 @@ public final class PolicyAnswers {
     }
 
     public List<PolicyQuestion> open() {
-        return List.copyOf(open);
+        return open.stream().map(QuestionKey::question).toList();
     }
 
     public void answer(PolicyQuestion question, Optional<Refusal> refusal) {
-        open.remove(question);
-        answers.put(question, refusal);
+        var key = new QuestionKey(question);
+        open.remove(key);
+        answers.put(key, refusal);
     }
 }

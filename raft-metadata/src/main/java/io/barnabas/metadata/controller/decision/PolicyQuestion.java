@@ -5,6 +5,8 @@ import java.util.Map;
 
 /** A change that the operator's policy must accept, in the terms of Kafka's interfaces. */
 public sealed interface PolicyQuestion {
+    String name();
+
     /** Either the two numbers or the assignments are null. */
     record OfTopic(
             String name,
@@ -14,6 +16,6 @@ public sealed interface PolicyQuestion {
             Map<String, String> configs)
             implements PolicyQuestion {}
 
-    /** @param changed the new values; null removes one */
+    /** Has the new values. A null value removes its key. */
     record OfConfigs(byte resourceType, String name, Map<String, String> changed) implements PolicyQuestion {}
 }
