@@ -34,6 +34,7 @@ final class MissingClasses {
             return missing + "It belongs to Kafka's server. Add its jar from Kafka's libs folder" + places
                     + " That helps only if the plugin uses it as a library, and does not reach into a running Kafka.";
         }
-        return missing + "Add the jar that has it" + places;
+        return missing + "Check its name, or add the jar that has it" + places
+                + " Plugins do not see Barnabas's libs folder.";
     }
 }

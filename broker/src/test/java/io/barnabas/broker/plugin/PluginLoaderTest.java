@@ -58,6 +58,8 @@ class PluginLoaderTest {
         assertEquals(loader.classLoader(), loader.kafka(KIND).type().getClassLoader());
         assertEquals(Logger.class, loader.load(Logger.class.getName()).type());
         assertSays("io.netty.channel.Channel is missing", () -> loader.load("io.netty.channel.Channel"));
+        assertSays("Check its name", () -> loader.load("com.example.Mistyped"));
+        assertSays("do not see Barnabas's libs", () -> loader.load("io.netty.channel.Channel"));
         assertSays("belongs to Kafka's server", () -> loader.load("kafka.server.KafkaConfig"));
         assertSays("does not implement", () -> loader.create("a.key", "java.lang.Object", KIND));
     }

@@ -1,5 +1,7 @@
 package io.barnabas.broker.tool;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,6 +86,28 @@ class OperatorSwitchesIT {
                 "JMX_PORT",
                 "none");
         assertEquals(22, run("kafka-storage.sh", "random-uuid").strip().length());
+    }
+
+    @Test
+    void aLocalClusterExplainsThatItsJmxPortIsTaken() throws Exception {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            environment = Map.of(
+                    "JMX_PORT",
+                    Integer.toString(taken.getLocalPort()),
+                    "KAFKA_OPTS",
+                    "-Dcom.sun.management.jmxremote.host=127.0.0.1");
+            var answer = Distribution.run(
+                    dir,
+                    environment,
+                    BIN.resolve("barnabas"),
+                    "cluster",
+                    "start",
+                    "--port",
+                    FreePorts.take(1).get(0).toString());
+            assertEquals(1, answer.code(), answer::text);
+            assertTrue(answer.text().contains("Port already in use: " + taken.getLocalPort()), answer::text);
+            assertTrue(answer.text().contains("Each node gets JMX_PORT,"), answer::text);
+        }
     }
 
     @SuppressWarnings("BanJNDI") // Remote JMX has no other way in, and the server is that of this test.

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.barnabas.broker.config.AdminListener;
 import io.barnabas.broker.tool.launch.BackgroundBroker;
@@ -188,11 +189,24 @@ final class NodeProcesses {
             return true;
         } catch (CommandRefusedException failed) {
             lines.add(failed.getMessage());
+            if (failed.getMessage().contains("BindException")) {
+                adviceOnSharedPorts(id).ifPresent(lines::add);
+            }
             call.err().println("barnabas: Node " + id + " did not start:\n" + String.join("\n", lines));
             return false;
         } finally {
             Files.write(cluster.logs(id).resolve("start.out"), lines);
         }
+    }
+
+    private Optional<String> adviceOnSharedPorts(int id) {
+        var agents = Stream.of("EXTRA_ARGS", "KAFKA_OPTS")
+                .filter(name -> call.variable(name).orElse("").contains("-javaagent"));
+        return Stream.concat(call.variable("JMX_PORT").map(port -> "JMX_PORT").stream(), agents)
+                .reduce((first, second) -> first + " and " + second)
+                .map(names ->
+                        "Each node gets " + names + ", but only one can listen on a port. Set another port, and run "
+                                + startCommand(Optional.of(id)) + ".");
     }
 
     void stop(Optional<Integer> node) throws IOException, InterruptedException {

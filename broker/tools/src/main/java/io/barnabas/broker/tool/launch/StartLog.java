@@ -21,6 +21,7 @@ public final class StartLog {
     private static final int BYTES_PER_READ = 1 << 20;
     private static final Pattern ADDRESSES = Pattern.compile(" Clients can connect to (\\S+(?:, \\S+)*)\\. ");
     private static final Pattern WAITING = Pattern.compile(" (Waiting until one of the controllers .*) \\(");
+    private static final Pattern STACK_FRAME = Pattern.compile("\t+(at |\\.{3} \\d+ more)");
     private static final Pattern WARNING = Pattern.compile("^barnabas: | (WARN|ERROR) ");
 
     private final Path file;
@@ -66,7 +67,10 @@ public final class StartLog {
     }
 
     private void note(String line) {
-        last.add(line);
+        // The frames of a stack trace would push out its reason.
+        if (!STACK_FRAME.matcher(line).lookingAt()) {
+            last.add(line);
+        }
         if (last.size() > LAST_LINES) {
             last.remove();
         }
