@@ -30,7 +30,12 @@ public final class CreatePartitionsHandler extends AbstractHandler<CreatePartiti
     public CompletionStage<CreatePartitionsResponse> handle(RequestContext context, CreatePartitionsRequest request) {
         var repeated = TopicNames.repeated(request.topics().stream().map(topic -> topic.name()));
         var refused = new ArrayList<CreatePartitionsTopicResult>();
-        request.topics().removeIf(topic -> {
+        // A copy, because the response to a failure must name all topics of the request.
+        var allowed = new CreatePartitionsRequest()
+                .topics(new ArrayList<>(request.topics()))
+                .validateOnly(request.validateOnly())
+                .timeoutMs(request.timeoutMs());
+        allowed.topics().removeIf(topic -> {
             boolean refuses = !repeated.contains(topic.name())
                     && !context.allows(AclOperation.ALTER, ResourceType.TOPIC, topic.name());
             if (refuses) {
@@ -41,7 +46,7 @@ public final class CreatePartitionsHandler extends AbstractHandler<CreatePartiti
             }
             return refuses;
         });
-        return controller.ask(context, request).thenApply(response -> {
+        return controller.ask(context, allowed).thenApply(response -> {
             response.results().addAll(refused);
             return response;
         });

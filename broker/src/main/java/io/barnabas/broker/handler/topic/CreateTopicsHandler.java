@@ -35,7 +35,12 @@ public final class CreateTopicsHandler extends AbstractHandler<CreateTopicsReque
     public CompletionStage<CreateTopicsResponse> handle(RequestContext context, CreateTopicsRequest request) {
         var repeated = TopicNames.repeated(request.topics().stream().map(topic -> topic.name()));
         var refused = new ArrayList<CreatableTopicResult>();
-        request.topics().removeIf(topic -> {
+        // A copy, because the response to a failure must name all topics of the request.
+        var allowed = new CreateTopicsRequest()
+                .topics(new ArrayList<>(request.topics()))
+                .validateOnly(request.validateOnly())
+                .timeoutMs(request.timeoutMs());
+        allowed.topics().removeIf(topic -> {
             boolean refuses = !repeated.contains(topic.name()) && !TopicNames.isCreatable(context, topic.name());
             if (refuses) {
                 refused.add(new CreatableTopicResult()
@@ -45,7 +50,7 @@ public final class CreateTopicsHandler extends AbstractHandler<CreateTopicsReque
             }
             return refuses;
         });
-        return controller.ask(context, request).thenApply(response -> {
+        return controller.ask(context, allowed).thenApply(response -> {
             if (context.apiVersion() >= FIRST_VERSION_WITH_CONFIGS) {
                 response.topics().stream()
                         .filter(topic -> topic.errorCode() == ErrorCode.NONE.code())

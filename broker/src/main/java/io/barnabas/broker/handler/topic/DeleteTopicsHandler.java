@@ -50,11 +50,16 @@ public final class DeleteTopicsHandler extends AbstractHandler<DeleteTopicsReque
                 request.topicNames().stream(),
                 request.topics().stream().map(topic -> topic.name() == null ? topic.topicId() : topic.name())));
         var refused = new ArrayList<DeletableTopicResult>();
-        request.topicNames().removeIf(name -> !repeated.contains(name) && refuses(context, name, Uuid.ZERO, refused));
-        request.topics()
+        // A copy, because the response to a failure must name all topics of the request.
+        var allowed = new DeleteTopicsRequest()
+                .topics(new ArrayList<>(request.topics()))
+                .topicNames(new ArrayList<>(request.topicNames()))
+                .timeoutMs(request.timeoutMs());
+        allowed.topicNames().removeIf(name -> !repeated.contains(name) && refuses(context, name, Uuid.ZERO, refused));
+        allowed.topics()
                 .removeIf(topic -> !repeated.contains(topic.name() == null ? topic.topicId() : topic.name())
                         && refuses(context, topic.name(), topic.topicId(), refused));
-        return controller.ask(context, request).thenApply(response -> {
+        return controller.ask(context, allowed).thenApply(response -> {
             response.responses().addAll(refused);
             return response;
         });
