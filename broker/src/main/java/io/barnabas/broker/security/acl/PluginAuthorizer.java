@@ -196,7 +196,9 @@ public final class PluginAuthorizer extends DeferredAuthorizer {
 
     @Override
     protected boolean isRightOfNode(RequestContext context, AclOperation operation, ResourceType type) {
-        if (type != ResourceType.CLUSTER
+        // Followers need their leader's offsets. A Fetch with CLUSTER_ACTION shows these too.
+        boolean listsOffsets = context.api() == ApiKey.LIST_OFFSETS && operation == AclOperation.DESCRIBE;
+        if ((type != ResourceType.CLUSTER && !listsOffsets)
                 || !listenersOfNodes.contains(context.listenerName())
                 || !superUsers.contains(context.principal().text())) {
             return false;
@@ -205,7 +207,9 @@ public final class PluginAuthorizer extends DeferredAuthorizer {
         boolean mayAlter = context.api() == ApiKey.WRITE_TXN_MARKERS
                 || (context.api() == ApiKey.DESCRIBE_CLUSTER
                         && config.controllerListenerNames().contains(context.listenerName()));
-        return operation == AclOperation.CLUSTER_ACTION || (operation == AclOperation.ALTER && mayAlter);
+        return listsOffsets
+                || operation == AclOperation.CLUSTER_ACTION
+                || (operation == AclOperation.ALTER && mayAlter);
     }
 
     @Override

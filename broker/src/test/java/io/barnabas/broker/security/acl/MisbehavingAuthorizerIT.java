@@ -14,6 +14,8 @@ import io.barnabas.broker.config.ConfigException;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.broker.testing.TestBroker;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.ListOffsetsRequest;
+import io.barnabas.protocol.message.ListOffsetsResponse;
 import io.barnabas.protocol.message.MetadataRequest;
 import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.ProduceResponse;
@@ -129,6 +131,19 @@ class MisbehavingAuthorizerIT {
             for (var client : waiting) {
                 client.close();
             }
+        }
+    }
+
+    /** A follower whose log does not fit its leader's asks this, on the connection that transactions use too. */
+    @Test
+    void aNodeListsOffsetsWithoutIt() throws Exception {
+        var topic = new ListOffsetsRequest.ListOffsetsTopic()
+                .name("thrown")
+                .partitions(List.of(new ListOffsetsRequest.ListOffsetsPartition().timestamp(-2)));
+        try (var node = GuardedNodes.logIn(GuardedNodes.ADMIN, nodes.brokerPort(1))) {
+            var response = node.call(
+                    new ListOffsetsRequest().replicaId(2).topics(List.of(topic)), VERSION, ListOffsetsResponse.class);
+            assertEquals(0, response.topics().get(0).partitions().get(0).offset());
         }
     }
 
