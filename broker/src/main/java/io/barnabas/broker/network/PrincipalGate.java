@@ -4,8 +4,11 @@ import io.barnabas.broker.pool.AddressGroups;
 import io.barnabas.broker.request.ClientPrincipal;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.security.principal.ForeignBuilder;
+import io.barnabas.protocol.message.ApiKey;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 
 /**
  * On a listener with a principal builder and without SASL, holds the first request of a connection until the builder
@@ -19,6 +22,8 @@ final class PrincipalGate extends ChannelInboundHandlerAdapter {
 
     /** Null unless a request waits. */
     private Frame first;
+
+    private boolean hasClientLeft;
 
     PrincipalGate(ForeignBuilder builder, Connection connection, ClosingLog closings) {
         this.builder = builder;
@@ -39,6 +44,8 @@ final class PrincipalGate extends ChannelInboundHandlerAdapter {
             return;
         }
         first = (Frame) message;
+        // A producer with acks=0 may leave at once. Closing would drop its records.
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, isProduce(first));
         var address = connection.clientAddress();
         var tls = LoginPluginCalls.tlsOf(channel);
         var call = builder.ofConnections().call(AddressGroups.of(address), () -> builder.withoutSasl(address, tls));
@@ -59,6 +66,22 @@ final class PrincipalGate extends ChannelInboundHandlerAdapter {
         context.pipeline().remove(this);
         context.fireChannelRead(frame);
         frames.resume();
+        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+        if (hasClientLeft && context.channel().isActive()) {
+            // From the decoder's own place, so that it passes on its requests instead of dropping them.
+            context.pipeline().context(frames).close();
+        }
+    }
+
+    private static boolean isProduce(Frame frame) {
+        return frame.sizeBytes() >= Short.BYTES
+                && frame.bytes().getShort(frame.bytes().readerIndex()) == ApiKey.PRODUCE.id();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        hasClientLeft |= event instanceof ChannelInputShutdownEvent;
+        context.fireUserEventTriggered(event);
     }
 
     @Override

@@ -22,10 +22,20 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ApiKey;
 import io.barnabas.protocol.message.ApiVersionsRequest;
 import io.barnabas.protocol.message.ApiVersionsResponse;
+import io.barnabas.protocol.message.ProduceRequest;
 import io.barnabas.protocol.message.SaslAuthenticateRequest;
 import io.barnabas.protocol.message.SaslAuthenticateResponse;
 import io.barnabas.protocol.message.SaslHandshakeRequest;
 import io.barnabas.protocol.message.SaslHandshakeResponse;
+import io.barnabas.protocol.wire.RecordBytes;
+import io.barnabas.storage.testing.Wait;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -130,6 +140,45 @@ class FaultyLoginPluginsIT {
                                 .errorCode());
             }
         }
+    }
+
+    /** Clients that do not begin with ApiVersions need not wait for any response. */
+    @Test
+    void recordsWithoutAcksAreAppendedIfTheirClientLeavesBeforeTheBuilderAnswers() throws Exception {
+        try (var admin = Admin.create(broker.clientSettings())) {
+            admin.createTopics(List.of(new NewTopic("left", 1, (short) 1)))
+                    .all()
+                    .get();
+            try (var slow = new RawClient(port("SLOW"))) {
+                for (int i = 0; i < 3; i++) {
+                    slow.send(withoutAcks("left"), 9);
+                }
+            }
+            var call = directory.accept();
+            try (call) {
+                assertEquals(0, endOffset(admin, "left"));
+            }
+            Wait.until(() -> endOffset(admin, "left") == 3);
+        }
+    }
+
+    private static ProduceRequest withoutAcks(String topic) {
+        var records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+        var partition = new ProduceRequest.PartitionProduceData().records(RecordBytes.of(records.buffer()));
+        return new ProduceRequest()
+                .acks((short) 0)
+                .topicData(List.of(
+                        new ProduceRequest.TopicProduceData().name(topic).partitionData(List.of(partition))));
+    }
+
+    private static long endOffset(Admin admin, String topic) {
+        var partition = new TopicPartition(topic, 0);
+        return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                .partitionResult(partition)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .offset();
     }
 
     @Test
