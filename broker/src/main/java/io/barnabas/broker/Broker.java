@@ -123,6 +123,7 @@ public final class Broker implements AutoCloseable {
         parts.add(new JmxThread(telemetry, DaemonThreads::new, Clock.SYSTEM));
         var limits = new ConnectionLimits(
                 config.intValue("max.connections"), config.socketRequestMaxBytes(), Clock.SYSTEM::nanoTime);
+        telemetry.declareFixed((config.isBroker() ? limits : limits.ofController())::listMemory);
         security = parts.add(new NodeSecurity(config, telemetry, Clock.SYSTEM));
         ControlPlane controllers = parts.add(
                 config.isController()

@@ -57,6 +57,7 @@ final class BrokerHandlers {
         var timer = context.environment().timer();
         var clock = context.environment().clock();
         var forwarding = new Forwarding(context.controller(), cluster, timer);
+        context.telemetry().declareFixed(forwarding::listMetrics);
         var handlers = new ArrayList<Handler<?>>();
         handlers.addAll(replicas.handlers(transactions.verifier()));
         handlers.addAll(groups.handlers(transactions.verifier(), autoTopics));

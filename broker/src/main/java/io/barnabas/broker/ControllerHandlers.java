@@ -85,6 +85,7 @@ final class ControllerHandlers {
             Authorizer authorizer,
             ForwardedPrincipals principals,
             Consumer<RequestContext> onNode,
+            Consumer<Observers> onObservers,
             Handler<?>... ofQuorum) {
         var handlers = new ArrayList<Handler<?>>();
         handlers.add(ApiVersionsHandler.ofController(
@@ -107,6 +108,7 @@ final class ControllerHandlers {
                 settings.observing(call(controller::heartbeat)),
                 () -> controller.image().index(),
                 clock);
+        onObservers.accept(observers);
         handlers.add(
                 new DescribeQuorumHandler(new QuorumDescription(quorum::describe, cluster, self, observers, clock)));
         handlers.add(new UpdateFeaturesHandler(settings.confirming(call(controller::updateFeatures))));

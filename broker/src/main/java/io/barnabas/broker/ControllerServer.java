@@ -37,6 +37,7 @@ import io.barnabas.broker.controlplane.quorum.QuorumMember;
 import io.barnabas.broker.controlplane.quorum.VoterChanges;
 import io.barnabas.broker.controlplane.quorum.VoterHistories;
 import io.barnabas.broker.handler.cluster.AddRaftVoterHandler;
+import io.barnabas.broker.handler.cluster.Observers;
 import io.barnabas.broker.handler.cluster.RemoveRaftVoterHandler;
 import io.barnabas.broker.handler.cluster.UpdateRaftVoterHandler;
 import io.barnabas.broker.handler.controller.ChangePolicies;
@@ -167,6 +168,7 @@ final class ControllerServer implements ControlPlane {
                 security.authorizer(),
                 new ForwardedPrincipals(security.guards().logins().builders(), timer),
                 watches::connected,
+                this::declareHeartbeats,
                 ofQuorum(self, transport, identity.clusterId(), timer));
         var local = new LocalControllerChannel(
                 handlers, () -> node.metadata().image().index());
@@ -232,6 +234,10 @@ final class ControllerServer implements ControlPlane {
         node.controller().reportTo(times);
         telemetry.declare(traffic);
         telemetry.declare(times);
+    }
+
+    private void declareHeartbeats(Observers observers) {
+        telemetry.declare(sink -> observers.listMetrics(sink, node.leaderId() == config.nodeId(), node.voters()));
     }
 
     private Handler<?>[] ofQuorum(QuorumMember self, PeerRaftTransport transport, String clusterId, WheelTimer timer) {

@@ -1,12 +1,15 @@
 package io.barnabas.broker;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.barnabas.broker.admin.ExporterFamilies;
 import io.barnabas.broker.admin.LogMetrics;
+import io.barnabas.broker.admin.ReplicaMoveSeries;
 import io.barnabas.broker.admin.ReplicationMetrics;
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.config.BrokerConfig;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ControllerChannel;
@@ -194,9 +197,22 @@ final class ReplicasPart {
             context.telemetry().hideOnPage(ExporterFamilies::isOfKafkaExporter);
         }
         context.telemetry().declare(replication::listMetrics);
+        context.telemetry().declare(sink -> replication.listTraffic(sink, this::addressOf));
+        context.telemetry().declareFixed(partitions.expiredWaits());
+        context.telemetry()
+                .declare(new ReplicaMoveSeries(
+                        logs,
+                        leaderThrottle::countedBytes,
+                        replication.throttle()::countedBytes,
+                        assignments::unconfirmedCount));
         ReplicationMetrics.register(context.telemetry(), partitions, cluster, replication::maxLag);
         LogMetrics.register(context.telemetry(), logs, partitions, compaction, flushes);
         PoolGauges.register(context.telemetry(), List.of(logs.producerPool()));
+    }
+
+    private Optional<HostPort> addressOf(int brokerId) {
+        return cluster.node(brokerId, config.interBrokerListenerName())
+                .map(node -> new HostPort(node.host(), node.port()));
     }
 
     private static long activeEpochOf(int brokerId, MetadataImage image) {

@@ -95,6 +95,9 @@ final class ShareFetchPart {
         var telemetry = context.telemetry();
         telemetry.series(cache.intGauge("ShareSessionsCount", "Open share sessions"), sessions::count);
         telemetry.series(
+                cache.meter("ShareSessionEvictionsPerSec", "evictions", "Sessions that made room for others"),
+                sessions::evictions);
+        telemetry.series(
                 cache.longGauge("SharePartitionsCount", "Partitions of all share sessions"), sessions::partitions);
         telemetry.gauge("barnabas_share_partitions_loaded", "Share partitions in memory", shares::count);
         telemetry.series(

@@ -96,6 +96,10 @@ final class TransactionsPart {
                 BeanType.REPLICA_MANAGER.intGauge(
                         "PartitionsWithLateTransactionsCount", "Partitions with a hanging transaction"),
                 hanging::partitionCount);
+        telemetry.series(
+                BeanType.of("kafka.coordinator.transaction", "TransactionMarkerChannelManager")
+                        .intGauge("UnknownDestinationQueueSize", "Transactions whose markers wait for a leader"),
+                coordinator::transactionsAwaitingLeaders);
         telemetry.declareFixed(new TransactionFamilies(coordinator, verifier));
         PoolGauges.register(telemetry, coordinator.pools());
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleBinaryOperator;
 import java.util.stream.DoubleStream;
@@ -12,11 +13,16 @@ import java.util.stream.DoubleStream;
 import io.barnabas.broker.testing.AdminPages;
 import io.barnabas.broker.testing.TestCluster;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -38,9 +44,15 @@ class ClusterMetricsIT {
 
     @Test
     void togetherTheNodesReportTheWholeCluster() throws Exception {
-        var settings = Map.of("admin.listeners", AdminPages.ANY_PORT, "offsets.topic.replication.factor", "3");
+        var settings = Map.of(
+                "admin.listeners",
+                AdminPages.ANY_PORT,
+                "offsets.topic.replication.factor",
+                "3",
+                "metadata.log.max.record.bytes.between.snapshots",
+                "4096");
         try (var opened = new AdminPages();
-                var cluster = TestCluster.start(home, settings)) {
+                var cluster = TestCluster.startWithTwoDisks(home, settings)) {
             pages = opened;
             Map<String, Object> client = Map.of("bootstrap.servers", cluster.bootstrapServers());
             try (var admin = Admin.create(client)) {
@@ -79,6 +91,7 @@ class ClusterMetricsIT {
             awaitTotal(3, "kafka_controller_kafkacontroller_activebrokercount ", Math::max);
             awaitTotal(NODES, "barnabas_build_info{", Double::sum);
             assertMeasuredFigures(client);
+            assertFiguresOfMoves(client);
             assertFiguresOfElections(cluster);
         }
     }
@@ -98,6 +111,13 @@ class ClusterMetricsIT {
                 "kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation=\"Fetch\"",
                 "kafka_server_fetchsessioncache_numincrementalfetchsessions",
                 "kafka_server_replicafetchermanager_minfetchrate",
+                "kafka_server_fetcherstats_requests_total{",
+                "kafka_server_fetcherstats_bytes_total{",
+                "kafka_server_delayedfetchmetrics_expires_total{fetcherType=\"follower\"",
+                "kafka_server_snapshotemitter_latestsnapshotgeneratedbytes",
+                "kafka_server_snapshotemitter_latestsnapshotgeneratedagems",
+                "kafka_network_socketserver_memorypoolavailable",
+                "kafka_controller_kafkacontroller_timesincelastheartbeatreceivedms{",
                 "kafka_server_socket_server_metrics_connection_creation_rate",
                 "kafka_server_socket_server_metrics_connection_close_rate",
                 "kafka_server_raft_channel_metrics_request_total",
@@ -107,6 +127,56 @@ class ClusterMetricsIT {
                 "kafka_controller_controllereventmanager_eventqueuetimems_sum",
                 "kafka_controller_controllereventmanager_eventqueueprocessingtimems_sum");
         awaitTotal(0, LAG, Double::sum);
+    }
+
+    private void assertFiguresOfMoves(Map<String, Object> client) throws Exception {
+        var reassigned = "kafka_server_brokertopicmetrics_reassignmentbytes";
+        var lag = "kafka_server_replicaalterlogdirsmanager_maxlag";
+        awaitTotal(0, reassigned, Double::sum);
+        awaitTotal(0, lag, Double::sum);
+        try (var admin = Admin.create(client)) {
+            var topic = new ConfigResource(ConfigResource.Type.TOPIC, "alone");
+            admin.incrementalAlterConfigs(Map.of(
+                            topic,
+                            List.of(
+                                    set("leader.replication.throttled.replicas", "*"),
+                                    set("follower.replication.throttled.replicas", "*")),
+                            new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                            List.of(set("replica.alter.log.dirs.io.max.bytes.per.second", "1"))))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
+            admin.alterPartitionReassignments(Map.of(
+                            new TopicPartition("alone", 0), Optional.of(new NewPartitionReassignment(List.of(1, 2)))))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
+            awaitPositive(
+                    pages.urls(NODES),
+                    reassigned + "in_total",
+                    reassigned + "out_total",
+                    "kafka_server_leaderreplication_byte_rate",
+                    "kafka_server_followerreplication_byte_rate");
+
+            var other =
+                    admin
+                            .describeLogDirs(List.of(1))
+                            .allDescriptions()
+                            .get(60, TimeUnit.SECONDS)
+                            .get(1)
+                            .entrySet()
+                            .stream()
+                            .filter(directory ->
+                                    !directory.getValue().replicaInfos().containsKey(new TopicPartition("alone", 0)))
+                            .findFirst()
+                            .orElseThrow();
+            admin.alterReplicaLogDirs(Map.of(new TopicPartitionReplica("alone", 0, 1), other.getKey()))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
+            awaitPositive(pages.urls(NODES), lag);
+        }
+    }
+
+    private static AlterConfigOp set(String key, String value) {
+        return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
     }
 
     private void assertFiguresOfElections(TestCluster cluster) throws Exception {

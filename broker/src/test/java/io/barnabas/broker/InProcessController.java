@@ -91,6 +91,7 @@ public final class InProcessController {
                 Authorizer.ALLOW_ALL,
                 ForwardedPrincipals.NONE,
                 context -> {},
+                observers -> {},
                 ofQuorum);
     }
 }

@@ -84,6 +84,13 @@ public final class QuorumProgress implements MetricSource {
         sink.add(raft.rate("fetch-records-rate", "Records per second that it gets from the leader"), fetched::sum);
         sink.add(raft.attribute("election-latency-avg", "Mean time of recent elections, in ms"), elections::meanMs);
         sink.add(raft.attribute("election-latency-max", "Longest recent election, in ms"), elections::maxMs);
+        var snapshots = BeanType.server("SnapshotEmitter");
+        sink.add(
+                snapshots.longGauge("LatestSnapshotGeneratedBytes", "Size of the last snapshot since the start"),
+                node.quorum()::snapshotBytes);
+        sink.add(
+                snapshots.longGauge("LatestSnapshotGeneratedAgeMs", "Time since the last snapshot, or the start"),
+                node.quorum()::snapshotAgeMs);
         var controller = BeanType.CONTROLLER;
         sink.add(controller.longGauge("NewActiveControllersCount", "Elections that this node has seen"), leaders::sum);
         sink.add(

@@ -11,6 +11,8 @@ import io.barnabas.broker.network.admission.ListenerRole;
 import io.barnabas.broker.network.admission.PreAuthConnections;
 import io.barnabas.broker.network.memory.RequestMemory;
 import io.barnabas.broker.pool.PoolSizes;
+import io.barnabas.broker.telemetry.BeanType;
+import io.barnabas.broker.telemetry.MetricSink;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -167,5 +169,12 @@ public final class ConnectionLimits {
     /** The memory for responses from other nodes. */
     public RequestMemory peerMemory() {
         return ofNodes.frames();
+    }
+
+    /** Lists the memory for the requests of clients. */
+    public void listMemory(MetricSink sink) {
+        var bean = BeanType.of("kafka.network", "SocketServer");
+        sink.add(bean.longGauge("MemoryPoolAvailable", "Free bytes for requests"), memory()::freeBytes);
+        sink.add(bean.longGauge("MemoryPoolUsed", "Bytes that requests have reserved"), memory()::usedBytes);
     }
 }

@@ -34,8 +34,14 @@ public record Leadership(
      * @param removesLeader whether it will remove the leader's replica
      * @param handoverRequested whether the controller waits for the leader before it elects another
      */
-    public record PendingChange(boolean reassigning, boolean removesLeader, boolean handoverRequested) {
-        static final PendingChange NONE = new PendingChange(false, false, false);
+    public record PendingChange(
+            boolean reassigning, boolean removesLeader, boolean handoverRequested, List<Integer> adding) {
+        static final PendingChange NONE = new PendingChange(false, false, false, List.of());
+
+        /** Whether a reassignment gives this broker a new replica. */
+        public boolean adds(int brokerId) {
+            return reassigning && adding.contains(brokerId);
+        }
     }
 
     /** The leadership of a partition that no mirror knows. */

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
+import io.barnabas.broker.telemetry.ExpiredWaits;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
@@ -48,6 +49,7 @@ public final class Partitions {
     private final Workers workers;
     private final LogStore logs;
     private final Telemetry telemetry;
+    private final ExpiredWaits expiredWaits = new ExpiredWaits();
     private final Replication replication;
     private volatile Consumer<PartitionLog> ofNewLogs = log -> {};
     private volatile boolean stopping;
@@ -353,5 +355,9 @@ public final class Partitions {
         }
         telemetry.forgetTopic(topic);
         return null;
+    }
+
+    public ExpiredWaits expiredWaits() {
+        return expiredWaits;
     }
 }

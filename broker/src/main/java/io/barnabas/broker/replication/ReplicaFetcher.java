@@ -65,6 +65,7 @@ final class ReplicaFetcher {
     private boolean endingWait;
     private int failures;
     private long responses;
+    private long fetchedBytes;
     private final Rate responseRate;
     /** The timer that sends the next request after a failure; null if there was no failure. */
     private Timer.Deadline retry;
@@ -153,6 +154,14 @@ final class ReplicaFetcher {
 
     synchronized long failingPartitions() {
         return partitions.failing();
+    }
+
+    synchronized long responses() {
+        return responses;
+    }
+
+    synchronized long fetchedBytes() {
+        return fetchedBytes;
     }
 
     /** Successful fetches per second; empty if it has nothing to copy. */
@@ -304,6 +313,9 @@ final class ReplicaFetcher {
                     // What was asked for: another copy may have taken its place meanwhile, in a new leader epoch.
                     var copy = partitions.askedAt(new PartitionId(topic.topicId(), data.partitionIndex()));
                     if (copy != null && round.add(copy, data)) {
+                        count(
+                                copy.partition,
+                                data.records() == null ? 0 : data.records().sizeBytes());
                         Runnable take = () -> writer.take(copy, data, () -> taken(copy, round));
                         parts.add(() -> copy.partition.worker().execute(take));
                     }
@@ -316,6 +328,13 @@ final class ReplicaFetcher {
         }
         parts.forEach(Runnable::run);
         return round.written;
+    }
+
+    private void count(Partition partition, int sizeBytes) {
+        fetchedBytes += sizeBytes;
+        if (partition.leadership().pending().adds(settings.brokerId())) {
+            partition.telemetry().reassignedIn(sizeBytes);
+        }
     }
 
     private void checkWritesAfter(int delayMs, FetchRound round) {

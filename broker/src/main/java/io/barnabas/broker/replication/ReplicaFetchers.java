@@ -5,14 +5,17 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
+import io.barnabas.broker.client.HostPort;
 import io.barnabas.broker.job.IoJobExecutor;
 import io.barnabas.broker.partition.InSyncReplica;
 import io.barnabas.broker.partition.Leadership;
@@ -119,6 +122,24 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
                 "Replica");
     }
 
+    /** Lists the traffic of each fetcher whose leader has an address. */
+    public synchronized void listTraffic(MetricSink sink, IntFunction<Optional<HostPort>> addresses) {
+        var bean = BeanType.server("FetcherStats", "clientId", "brokerHost", "brokerPort");
+        var requests = bean.meter("RequestsPerSec", "requests", "Fetches that the leader has answered");
+        var bytes = bean.meter("BytesPerSec", "bytes", "Bytes of records that the leader has sent");
+        fetchers.forEach((leaderId, ofLeader) -> addresses.apply(leaderId).ifPresent(leader -> {
+            for (int number = 0; number < ofLeader.size(); number++) {
+                String[] tags = {clientId(number, leaderId), leader.host(), Integer.toString(leader.port())};
+                sink.add(requests, ofLeader.get(number)::responses, tags);
+                sink.add(bytes, ofLeader.get(number)::fetchedBytes, tags);
+            }
+        }));
+    }
+
+    private static String clientId(int number, int leaderId) {
+        return "ReplicaFetcherThread-" + number + "-" + leaderId;
+    }
+
     private synchronized long failingPartitions() {
         return fetchers.values().stream()
                 .flatMap(List::stream)
@@ -130,9 +151,7 @@ public final class ReplicaFetchers implements Replication, AutoCloseable {
         var copies = new HashMap<String, List<FollowedPartition>>();
         fetchers.forEach((leaderId, ofLeader) -> {
             for (int number = 0; number < ofLeader.size(); number++) {
-                copies.put(
-                        "ReplicaFetcherThread-" + number + "-" + leaderId,
-                        ofLeader.get(number).copies());
+                copies.put(clientId(number, leaderId), ofLeader.get(number).copies());
             }
         });
         return copies;

@@ -3,6 +3,7 @@ package io.barnabas.broker.replication;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 import io.barnabas.protocol.TopicPartition;
@@ -22,6 +23,7 @@ public final class ReplicationThrottle {
     private final RatePacer ofJob;
 
     private final RatePacer automatic;
+    private final LongAdder countedBytes = new LongAdder();
     private volatile Map<String, Set<Integer>> listed = Map.of();
     private volatile Map<TopicPartition, RatePacer> moving = Map.of();
 
@@ -74,13 +76,22 @@ public final class ReplicationThrottle {
 
     /** Counts the copied bytes of a partition, if it is throttled. */
     public void count(TopicPartition partition, int bytes) {
-        if (bytes > 0 && isConfigured(partition)) {
+        boolean isLimited = bytes > 0 && isConfigured(partition);
+        if (isLimited) {
             configured.count(bytes);
         }
         var ofMove = bytes > 0 ? moving.get(partition) : null;
         if (ofMove != null) {
             ofMove.count(bytes);
         }
+        if (isLimited || ofMove != null) {
+            countedBytes.add(bytes);
+        }
+    }
+
+    /** The bytes that have counted against any of the limits. */
+    public long countedBytes() {
+        return countedBytes.sum();
     }
 
     /** The rest of a partition's pause in ms; 0 if there is none. */

@@ -23,6 +23,8 @@ public final class TopicTelemetry {
         FAILED_SHARE_ACKNOWLEDGEMENTS("FailedShareAcknowledgementRequestsPerSec", "requests"),
         REPLICATION_BYTES_IN("ReplicationBytesInPerSec", "bytes"),
         REPLICATION_BYTES_OUT("ReplicationBytesOutPerSec", "bytes"),
+        REASSIGNMENT_BYTES_IN("ReassignmentBytesInPerSec", "bytes"),
+        REASSIGNMENT_BYTES_OUT("ReassignmentBytesOutPerSec", "bytes"),
         NO_KEY_IN_COMPACTED("NoKeyCompactedTopicRecordsPerSec", "requests"),
         INVALID_CRC("InvalidMessageCrcRecordsPerSec", "requests"),
         INVALID_OFFSET_OR_SEQUENCE("InvalidOffsetOrSequenceRecordsPerSec", "requests");
@@ -41,7 +43,10 @@ public final class TopicTelemetry {
 
         /** Kafka has only the total of replication, so dashboards add up all of its series. */
         boolean isByTopic() {
-            return this != REPLICATION_BYTES_IN && this != REPLICATION_BYTES_OUT;
+            return this != REPLICATION_BYTES_IN
+                    && this != REPLICATION_BYTES_OUT
+                    && this != REASSIGNMENT_BYTES_IN
+                    && this != REASSIGNMENT_BYTES_OUT;
         }
 
         KafkaMetric metric() {
@@ -112,6 +117,15 @@ public final class TopicTelemetry {
 
     public void replicatedOut(long sizeBytes) {
         add(Count.REPLICATION_BYTES_OUT, sizeBytes);
+    }
+
+    /** Bytes for a replica that a reassignment adds. They count as replication too. */
+    public void reassignedIn(long sizeBytes) {
+        add(Count.REASSIGNMENT_BYTES_IN, sizeBytes);
+    }
+
+    public void reassignedOut(long sizeBytes) {
+        add(Count.REASSIGNMENT_BYTES_OUT, sizeBytes);
     }
 
     /** Counts records that were refused because they have no key, which a compacted topic requires. */

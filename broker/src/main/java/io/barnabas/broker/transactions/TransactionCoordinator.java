@@ -3,8 +3,10 @@ package io.barnabas.broker.transactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -64,6 +66,8 @@ public final class TransactionCoordinator {
     private final StatePool ids;
     private final StatePool transactions;
     private final ShardHost<TransactionShard> host;
+    /** For each open shard, the transactional ids with a marker for a partition that has no leader. */
+    private final Map<Integer, Set<String>> leaderless = new ConcurrentHashMap<>();
 
     private TransactionCoordinator(
             BrokerConfig config,
@@ -138,6 +142,10 @@ public final class TransactionCoordinator {
     /** The partition to which a transactional id belongs, even if the topic does not exist yet. */
     public int partitionOf(String transactionalId) {
         return cluster.partitionOf(TOPIC, transactionalId, configuredPartitions);
+    }
+
+    public int transactionsAwaitingLeaders() {
+        return leaderless.values().stream().mapToInt(Set::size).sum();
     }
 
     /** {@link ShardHost#askToWrite} for the shard of a transactional id. */
@@ -244,7 +252,13 @@ public final class TransactionCoordinator {
                     due.commit(),
                     partition.leadership().epoch(),
                     due.transactionVersion());
+            var waiting = leaderless.get(number);
             markers.write(marker, due.partitions()).thenAccept(results -> {
+                if (waiting != null && results.containsValue(ErrorCode.LEADER_NOT_AVAILABLE)) {
+                    waiting.add(due.transactionalId());
+                } else if (waiting != null) {
+                    waiting.remove(due.transactionalId());
+                }
                 var written = written(due, results);
                 report(number, due, partition.takesCoordinatorRecords() ? written : List.of());
             });
@@ -255,10 +269,14 @@ public final class TransactionCoordinator {
         }
 
         @Override
-        public void onOpened(int partition, TransactionShard shard) {}
+        public void onOpened(int partition, TransactionShard shard) {
+            leaderless.put(partition, ConcurrentHashMap.newKeySet());
+        }
 
         @Override
-        public void onClosed(int partition, TransactionShard shard, Moment now) {}
+        public void onClosed(int partition, TransactionShard shard, Moment now) {
+            leaderless.remove(partition);
+        }
     }
 
     /** The partitions that need no marker any more. */

@@ -340,4 +340,18 @@ class TransactionCoordinatorTest {
                 .next();
         assertEquals(1, record.value().getShort(0));
     }
+
+    @Test
+    void aTransactionCountsWhileItsPartitionHasNoLeader() {
+        markerError = ErrorCode.LEADER_NOT_AVAILABLE;
+        var commit = commit(init());
+        world.runAll();
+        ring();
+        assertEquals(1, coordinator.transactionsAwaitingLeaders());
+
+        markerError = ErrorCode.NONE;
+        ring();
+        assertEquals(0, coordinator.transactionsAwaitingLeaders());
+        assertEquals(0, commit.join().errorCode());
+    }
 }

@@ -538,6 +538,16 @@ public final class JRaftQuorum implements Quorum {
     }
 
     @Override
+    public long snapshotBytes() {
+        return fold.snapshotBytes();
+    }
+
+    @Override
+    public long snapshotAgeMs() {
+        return fold.snapshotAgeMs();
+    }
+
+    @Override
     public VoterRoll roll() {
         var state = describe();
         var voters = state.voters().isEmpty() || logged.all().isEmpty() ? state.voters() : logged.all();

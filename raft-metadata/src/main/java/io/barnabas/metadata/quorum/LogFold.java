@@ -1,6 +1,7 @@
 package io.barnabas.metadata.quorum;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -49,6 +50,9 @@ final class LogFold implements StateMachine {
     private volatile OptionalLong applyingSinceNanos = OptionalLong.empty();
     private boolean ended;
     private volatile Throwable failure;
+
+    private volatile long snapshotBytes;
+    private volatile long snapshotNanos = System.nanoTime();
 
     /**
      * @param onNewVoters called on the apply thread after a change of the voters was committed
@@ -105,6 +109,14 @@ final class LogFold implements StateMachine {
     /** The last term in which this node led and had applied everything that was committed before; -1 if none. */
     long leadingTerm() {
         return leadingTerm;
+    }
+
+    long snapshotBytes() {
+        return snapshotBytes;
+    }
+
+    long snapshotAgeMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - snapshotNanos);
     }
 
     /** See {@link Quorum#applyingMs}. */
@@ -271,10 +283,15 @@ final class LogFold implements StateMachine {
      * Writes the snapshot. If the disk is full, the node continues as long as it can write the log. The next snapshot
      * may succeed.
      */
-    private static void write(SnapshotWriter writer, Iterator<byte[]> pieces, Closure done) {
+    private void write(SnapshotWriter writer, Iterator<byte[]> pieces, Closure done) {
         try {
-            SnapshotFile.write(Path.of(writer.getPath(), SnapshotFile.NAME), pieces);
+            var file = Path.of(writer.getPath(), SnapshotFile.NAME);
+            SnapshotFile.write(file, pieces);
             boolean added = writer.addFile(SnapshotFile.NAME);
+            if (added) {
+                snapshotBytes = Files.size(file);
+                snapshotNanos = System.nanoTime();
+            }
             done.run(added ? Status.OK() : new Status(RaftError.EAGAIN, "the snapshot's file was refused"));
         } catch (IOException | RuntimeException e) {
             LOG.warn("A snapshot of the metadata cannot be written to {}: {}", writer.getPath(), e.toString());

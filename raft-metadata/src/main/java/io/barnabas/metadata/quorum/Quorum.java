@@ -38,6 +38,16 @@ public interface Quorum extends AutoCloseable {
         return 0;
     }
 
+    /** The size of the last snapshot that this process wrote, or 0. */
+    default long snapshotBytes() {
+        return 0;
+    }
+
+    /** The time since this process wrote a snapshot, or else since it started. */
+    default long snapshotAgeMs() {
+        return 0;
+    }
+
     /** Whose votes an election needs. Sends no requests, but may read from the disk. */
     default VoterRoll roll() {
         var state = describe();

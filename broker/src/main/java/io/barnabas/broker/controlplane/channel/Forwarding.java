@@ -3,11 +3,14 @@ package io.barnabas.broker.controlplane.channel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ControllerChannel.Answer;
 import io.barnabas.broker.job.CompletableFutures;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.telemetry.BeanType;
+import io.barnabas.broker.telemetry.MetricSink;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ApiException;
 import io.barnabas.protocol.ErrorCode;
@@ -27,6 +30,7 @@ public final class Forwarding {
     private final ControllerChannel controller;
     private final Cluster cluster;
     private final Timer timer;
+    private final AtomicInteger unanswered = new AtomicInteger();
 
     public Forwarding(ControllerChannel controller, Cluster cluster, Timer timer) {
         this.controller = controller;
@@ -36,10 +40,18 @@ public final class Forwarding {
 
     /** @param context the client's request */
     public <R extends ApiMessage> CompletionStage<R> forward(RequestContext context, ApiMessage request) {
-        return controller
-                .ask(context, request)
+        var asked = controller.ask(context, request);
+        unanswered.incrementAndGet();
+        return asked.whenComplete((answer, failure) -> unanswered.decrementAndGet())
                 .handle((answer, failure) -> failure == null ? answer : refused(failure))
                 .thenCompose(answer -> applied(answer.committedIndex()).thenApply(done -> answer.response()));
+    }
+
+    public void listMetrics(MetricSink sink) {
+        sink.add(
+                BeanType.server("ForwardingManager")
+                        .attribute("QueueLength", Integer.class, "Forwarded requests that wait for the controller"),
+                unanswered::get);
     }
 
     /**

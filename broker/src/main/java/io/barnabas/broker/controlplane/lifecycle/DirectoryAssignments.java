@@ -86,6 +86,10 @@ public final class DirectoryAssignments {
         enqueue(Map.of(partition, directory));
     }
 
+    public synchronized int unconfirmedCount() {
+        return unconfirmed.size();
+    }
+
     /** Reports the directory of a replica if the metadata has another one, or none. */
     public void reportNew(PartitionLog log) {
         log.directory()

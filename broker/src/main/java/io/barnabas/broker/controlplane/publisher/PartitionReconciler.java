@@ -145,7 +145,8 @@ public final class PartitionReconciler {
                 .with(new Leadership.PendingChange(
                         partition.isReassigning(),
                         partition.removingReplicas().contains(leader),
-                        partition.handoverRequested()));
+                        partition.handoverRequested(),
+                        partition.addingReplicas()));
     }
 
     /** The controller raises the leader epochs whenever the mode changes, so every partition comes here then. */

@@ -141,7 +141,7 @@ final class FetchCall implements Waiters.Waiter {
         }
         if (!answered) {
             deadline = timer.schedule(
-                    reader.waitMs(fetched, limits), () -> context.thread().execute(() -> runStep(this::expire)));
+                    reader.waitMs(fetched, limits), () -> context.thread().execute(() -> runStep(this::timeOut)));
             // The client may have asked for a wait of days.
             context.connection().whenClosed(this, this::endWait);
             if (usesSessionOfConsumer()) {
@@ -246,6 +246,13 @@ final class FetchCall implements Waiters.Waiter {
         readAgain();
     }
 
+    private void timeOut() {
+        if (!answered && !expired) {
+            reader.countTimeout(limits.fetcher());
+        }
+        expire();
+    }
+
     private void respond(List<FetchedPartition> fetched) {
         end();
         int throttleMs = limits.fetcher().isFollower()
@@ -294,6 +301,9 @@ final class FetchCall implements Waiters.Waiter {
             telemetry.fetchFailed(ErrorCode.of(fetched.data().errorCode()));
         } else if (limits.fetcher().isFollower()) {
             telemetry.replicatedOut(fetched.sizeBytes());
+            if (fetched.partition().leadership().pending().adds(limits.fetcher().brokerId())) {
+                telemetry.reassignedOut(fetched.sizeBytes());
+            }
             reader.copied(fetched);
         } else {
             telemetry.fetched(fetched.sizeBytes());

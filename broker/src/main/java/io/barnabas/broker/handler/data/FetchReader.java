@@ -56,6 +56,11 @@ final class FetchReader {
         throttle.count(fetched.partition().name(), fetched.sizeBytes());
     }
 
+    void countTimeout(Fetcher fetcher) {
+        var expired = partitions.expiredWaits();
+        (fetcher.isFollower() ? expired.followerFetches() : expired.consumerFetches()).increment();
+    }
+
     /**
      * How long a fetch may wait for new records. If the throttle held back records that exist, this is only the rest of
      * its pause.

@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.barnabas.broker.partition.Completion;
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.telemetry.ExpiredWaits;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.ProduceResponse.PartitionProduceResponse;
 import io.barnabas.storage.log.AppendOrigin;
@@ -175,8 +176,11 @@ final class ProduceAppend implements Runnable, Completion {
      * Responds with REQUEST_TIMED_OUT, unless the append is finished. If it still waits for the transaction coordinator,
      * it is never made. Any thread.
      */
-    void expire() {
+    void expire(ExpiredWaits expired) {
         partition.worker().execute(() -> {
+            if (!finished) {
+                expired.appends().increment();
+            }
             if (begun) {
                 finishLater(ErrorCode.REQUEST_TIMED_OUT);
             } else {

@@ -7,6 +7,7 @@ import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.request.CloseConnection;
 import io.barnabas.broker.request.LocalWorkFuture;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.telemetry.ExpiredWaits;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
@@ -39,6 +40,7 @@ final class ProduceCall {
 
     private Timer timer;
     private int timeoutMs;
+    private ExpiredWaits expired;
 
     ProduceCall(RequestContext context, short acks, Cluster cluster) {
         this.context = context;
@@ -67,7 +69,8 @@ final class ProduceCall {
     }
 
     /** Sets the time for {@link #limitWait}. Called before {@link #start}. */
-    void timeout(Timer newTimer, int newTimeoutMs) {
+    void timeout(Timer newTimer, int newTimeoutMs, ExpiredWaits newExpired) {
+        expired = newExpired;
         timer = newTimer;
         timeoutMs = newTimeoutMs;
     }
@@ -91,7 +94,8 @@ final class ProduceCall {
     void limitWait(List<ProduceAppend> appends) {
         for (var append : appends) {
             if (append.partition().leadership().isReplicated()) {
-                var deadline = timer.schedule(Math.max(0, timeoutMs), () -> appends.forEach(ProduceAppend::expire));
+                var deadline =
+                        timer.schedule(Math.max(0, timeoutMs), () -> appends.forEach(late -> late.expire(expired)));
                 answer.whenComplete((response, failure) -> deadline.cancel());
                 return;
             }

@@ -136,7 +136,7 @@ public final class ProduceHandler extends AbstractHandler<ProduceRequest> {
                 }
             }
         }
-        call.timeout(transactions.timer(), request.timeoutMs());
+        call.timeout(transactions.timer(), request.timeoutMs(), partitions.expiredWaits());
         call.start(appends);
         if (call.allInsync()) {
             call.limitWait(appends);

@@ -300,6 +300,9 @@ final class ShareFetchCall implements WaitingFetches.Fetch {
         if (isEnded) {
             return;
         }
+        if (wait == Wait.FOR_RECORDS) {
+            requests.partitions().expiredWaits().shareFetches().increment();
+        }
         wait = wait == Wait.FOR_RECORDS ? Wait.FOR_LOADING : Wait.OVER;
         pass();
         if (!isEnded && wait == Wait.FOR_LOADING) {

@@ -33,6 +33,14 @@ public record RequestMemory(MemoryPool ordinary, MemoryPool large, PoolShares re
         return large.capacityBytes();
     }
 
+    public long freeBytes() {
+        return ordinary.freeBytes() + large.freeBytes();
+    }
+
+    public long usedBytes() {
+        return ordinary.capacityBytes() + large.capacityBytes() - freeBytes();
+    }
+
     /** Whether any connection waits for this memory. */
     public boolean isScarce() {
         return ordinary.isScarce() || large.isScarce();

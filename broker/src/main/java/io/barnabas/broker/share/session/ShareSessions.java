@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 
 import io.barnabas.broker.pool.EvictingPool;
 import io.barnabas.broker.pool.PoolSizes;
@@ -33,6 +34,7 @@ public final class ShareSessions {
 
     private volatile int count;
     private volatile int partitions;
+    private final LongAdder evictions = new LongAdder();
 
     private record Key(String groupId, String memberId) {}
 
@@ -54,6 +56,10 @@ public final class ShareSessions {
 
     public int count() {
         return count;
+    }
+
+    public long evictions() {
+        return evictions.sum();
     }
 
     /** How many partitions all sessions have together. */
@@ -123,6 +129,7 @@ public final class ShareSessions {
     private boolean madeRoom(List<ShareSession> evicted) {
         if (evicted != null) {
             evicted.forEach(this::close);
+            evictions.add(evicted.size());
         }
         return evicted != null;
     }

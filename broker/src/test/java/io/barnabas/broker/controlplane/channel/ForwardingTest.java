@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.controlplane.channel.ControllerChannel.Answer;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.telemetry.DeclaredValues;
 import io.barnabas.broker.time.Timer;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
@@ -35,8 +36,8 @@ class ForwardingTest {
         return () -> deadlines.remove(task);
     };
     private final Cluster cluster = new Cluster(1, "cluster", this::replicasFollow, partition -> false);
-    private final CompletableFuture<CreateTopicsResponse> client = new Forwarding(
-                    (context, request) -> answer, cluster, timer)
+    private final Forwarding forwarding = new Forwarding((context, request) -> answer, cluster, timer);
+    private final CompletableFuture<CreateTopicsResponse> client = forwarding
             .<CreateTopicsResponse>forward(
                     RequestContext.ofThisNode(new CreateTopicsRequest()), new CreateTopicsRequest())
             .toCompletableFuture();
@@ -86,5 +87,12 @@ class ForwardingTest {
         assertEquals(
                 ErrorCode.REQUEST_TIMED_OUT,
                 assertInstanceOf(ApiException.class, failure.getCause()).error());
+    }
+
+    @Test
+    void aRequestCountsUntilItEnds() {
+        assertEquals(1, DeclaredValues.of(forwarding::listMetrics).get("ForwardingManager QueueLength"));
+        answer.completeExceptionally(new IllegalStateException("no quorum"));
+        assertEquals(0, DeclaredValues.of(forwarding::listMetrics).get("ForwardingManager QueueLength"));
     }
 }

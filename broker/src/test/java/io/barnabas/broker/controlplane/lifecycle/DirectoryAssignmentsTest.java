@@ -137,7 +137,9 @@ class DirectoryAssignmentsTest {
     @Test
     void anAcceptedAssignmentIsReportedOnce() {
         located(0, A);
+        assertEquals(1, assignments.unconfirmedCount());
         assertEquals(Map.of(0, A), answer(Map.of()));
+        assertEquals(0, assignments.unconfirmedCount());
         isQuiet();
     }
 

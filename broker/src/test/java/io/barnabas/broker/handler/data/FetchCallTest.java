@@ -17,6 +17,7 @@ import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.telemetry.DeclaredValues;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.TestWorkers;
@@ -237,5 +238,17 @@ class FetchCallTest {
         assertTrue(answer.isDone());
         var told = answer.join().responses().get(0).partitions().get(0);
         assertEquals(ErrorCode.UNKNOWN_SERVER_ERROR.code(), told.errorCode());
+    }
+
+    @Test
+    void onlyAFetchWhoseTimeIsUpCountsAsExpired() {
+        var late = fetch(ReadIsolation.HIGH_WATERMARK);
+        alarms.poll().run();
+        runAll();
+        var served = fetch(ReadIsolation.HIGH_WATERMARK);
+        append();
+
+        assertTrue(late.isDone() && served.isDone());
+        assertEquals(1, DeclaredValues.of(partitions.expiredWaits()).get("DelayedFetchMetrics ExpiresPerSec consumer"));
     }
 }

@@ -12,6 +12,8 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.request.Authorizer;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
+import io.barnabas.broker.telemetry.DeclaredValues;
+import io.barnabas.broker.telemetry.ExpiredWaits;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.HandRunPartitions;
 import io.barnabas.protocol.ErrorCode;
@@ -106,8 +108,14 @@ class RequestBufferTest {
     @Test
     void aRequestThatTimesOutAtOnceIsWrittenBeforeTheResponse() throws Exception {
         var response = new PartitionProduceResponse();
-        produce(response).expire();
+        var expired = new ExpiredWaits();
+        var append = produce(response);
+        append.expire(expired);
         world.runAll();
+        // An append that has its response does not count.
+        append.expire(expired);
+        world.runAll();
+        assertEquals(1, DeclaredValues.of(expired).get("DelayedProduceMetrics ExpiresPerSec"));
         assertEquals(ErrorCode.REQUEST_TIMED_OUT.code(), response.errorCode());
         assertLogIsIntact();
     }

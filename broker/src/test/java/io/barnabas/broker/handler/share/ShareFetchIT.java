@@ -579,6 +579,11 @@ class ShareFetchIT {
         assertEquals(2, metric(ofTopic.replace("%s", "totalshareacknowledgementrequests")));
         assertEquals(1, metric(ofTopic.replace("%s", "failedshareacknowledgementrequests")));
         assertEquals(batch(10).sizeBytes(), metric(ofTopic.replace("%s", "bytesout")));
+        var expired = "kafka_server_delayedsharefetchmetrics_expires_total";
+        double expiredBefore = metric(expired);
+        member.send(member.request(1, 1));
+        assertEquals("", acquired(member.receive()));
+        assertEquals(expiredBefore + 1, metric(expired));
         await(() -> metric("kafka_server_sharesessioncache_sharesessionscount") == 1);
         member.close();
         await(() -> metric("kafka_server_sharesessioncache_sharepartitionscount") == 0

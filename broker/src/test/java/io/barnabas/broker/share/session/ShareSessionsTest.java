@@ -40,6 +40,7 @@ class ShareSessionsTest {
         assertEquals(
                 List.of(true, true, false, false),
                 greedy.stream().map(ShareSession::isEnded).toList());
+        assertEquals(2, sessions.evictions());
         assertEquals(4, sessions.count());
         assertEquals(4, sessions.partitions());
     }
