@@ -196,6 +196,7 @@
                 <include>io/barnabas/broker/testing/**</include>
                 <include>io/barnabas/broker/simulation/**</include>
                 <include>io/barnabas/broker/InProcess*</include>
+                <include>io/barnabas/broker/security/acl/Moody*</include>
                 <include>io/barnabas/broker/network/SimulatedListener*</include>
                 <include>io/barnabas/broker/network/ByteSink*</include>
               </includes>

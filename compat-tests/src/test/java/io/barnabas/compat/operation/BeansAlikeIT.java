@@ -130,7 +130,12 @@ class BeansAlikeIT {
             var types = patiently()
                     .until(() -> BeanSnapshot.read(urls.values(), name -> true), Objects::nonNull)
                     .types();
-            int victim = traffic.activeController() % nodes.size() + 1;
+            // After its coordinator has moved, Kafka may show 0 for NumOffsets.
+            var spared = List.of(traffic.activeController(), traffic.groupCoordinator());
+            int victim = urls.keySet().stream()
+                    .filter(id -> !spared.contains(id))
+                    .findFirst()
+                    .orElseThrow();
             cluster.node(victim).kill();
             urls.remove(victim);
             var afterKill = settled(

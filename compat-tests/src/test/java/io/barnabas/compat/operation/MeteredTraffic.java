@@ -38,6 +38,8 @@ final class MeteredTraffic implements AutoCloseable {
             "transaction.state.log.num.partitions", "3",
             "share.coordinator.state.topic.num.partitions", "3",
             "group.initial.rebalance.delay.ms", "0",
+            "log.initial.task.delay.ms", "0",
+            "log.retention.check.interval.ms", "500",
             "log.cleaner.dedupe.buffer.size", "8000000",
             "controller.quorum.fetch.timeout.ms", "10000",
             "broker.session.timeout.ms", "15000");
@@ -89,6 +91,15 @@ final class MeteredTraffic implements AutoCloseable {
 
     int activeController() throws ExecutionException, InterruptedException {
         return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+    }
+
+    int groupCoordinator() throws ExecutionException, InterruptedException {
+        return admin.describeConsumerGroups(List.of("g"))
+                .all()
+                .get()
+                .get("g")
+                .coordinator()
+                .id();
     }
 
     private void configure() throws ExecutionException, InterruptedException {

@@ -1,6 +1,7 @@
 package io.barnabas.broker.controlplane.channel;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +61,7 @@ public final class ActiveControllerChannel implements ControllerChannel {
     private final Supplier<MetadataHistory> history;
     private final Timer timer;
     private final Clock clock;
+    private final ForwardingConnections ofClients = new ForwardingConnections();
     private volatile BooleanSupplier isQuorumGone = () -> false;
 
     /**
@@ -193,18 +195,16 @@ public final class ActiveControllerChannel implements ControllerChannel {
         }
 
         private CompletionStage<Answer> sendTo(int leader) {
-            boolean isOwn = context.isOfNode();
-            return peers.<ForwardToControllerResponse>send(
-                            leader,
-                            isOwn ? Lane.CONTROL : Lane.BULK,
-                            connection(),
-                            envelope(),
-                            isOwn ? OWN_REQUEST_MS : REQUEST_TIMEOUT_MS)
-                    .thenApply(this::opened);
+            CompletionStage<ForwardToControllerResponse> response = context.isOfNode()
+                    ? peers.send(leader, Lane.CONTROL, policyKind(), envelope(), OWN_REQUEST_MS)
+                    : ofClients.use(
+                            List.of(context.principal().text(), policyKind()),
+                            number -> peers.send(leader, Lane.BULK, number, envelope(), REQUEST_TIMEOUT_MS));
+            return response.thenApply(this::opened);
         }
 
-        /** Responses come in order, and a policy that blocks must delay neither heartbeats nor other changes. */
-        private int connection() {
+        /** Each kind has its own connections: a policy that blocks must delay neither heartbeats nor other changes. */
+        private int policyKind() {
             return switch (ApiKey.of(request.apiKey()).orElseThrow()) {
                 case CREATE_TOPICS -> 1;
                 case ALTER_CONFIGS, INCREMENTAL_ALTER_CONFIGS -> 2;

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 import io.barnabas.broker.config.BrokerConfig;
@@ -30,6 +31,7 @@ final class PolicyPlugin implements AutoCloseable {
     private final ForeignCall validate;
     private final Function<Throwable, Refusal> errors;
     private final PluginInstance instance;
+    private final AtomicLong failures = new AtomicLong();
     private final PluginThreads thread = new PluginThreads("policy", 1, MOST_WAITING);
 
     /** @param translator gets the class of the policy's argument */
@@ -108,8 +110,13 @@ final class PolicyPlugin implements AutoCloseable {
                 return Optional.empty();
             } catch (PluginException e) {
                 var refusal = errors.apply(e.getCause());
-                if (refusal.error() == ErrorCode.UNKNOWN_SERVER_ERROR) {
-                    LOG.error("{} has failed, so the change is refused", instance, e.getCause());
+                if (refusal.error() == ErrorCode.UNKNOWN_SERVER_ERROR
+                        && Long.bitCount(failures.incrementAndGet()) == 1) {
+                    LOG.error(
+                            "{} has failed {} times, and these changes were refused. The next line comes at twice as many",
+                            instance,
+                            failures,
+                            e.getCause());
                 }
                 return Optional.of(refusal);
             }

@@ -36,7 +36,15 @@ public final class ShareSessions {
     private volatile int partitions;
     private final LongAdder evictions = new LongAdder();
 
-    private record Key(String groupId, String memberId) {}
+    /** Comparable, so that a hash map stays fast if a client sends names with the same hash code. */
+    private record Key(String groupId, String memberId) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return groupId.equals(other.groupId)
+                    ? memberId.compareTo(other.memberId)
+                    : groupId.compareTo(other.groupId);
+        }
+    }
 
     /**
      * The session of a request.
