@@ -114,10 +114,11 @@ final class RecoveringLogs implements AutoCloseable {
     }
 
     private LogStore open(String clusterId, BrokerEnvironment environment, Runnable whenAllOffline) {
+        var defaults = TopicSettings.of(config, Map.of()).log();
         var settings = LogStoreConfig.builder(config.logDirs(), config.nodeId(), clusterId)
                 .maxOpenFiles(Descriptors.forLogFiles(LogStoreConfig.DEFAULT_MAX_OPEN_FILES))
                 .recoveryThreadsPerDir(config.intValue("num.recovery.threads.per.data.dir"))
-                .topicConfig(topic -> TopicSettings.of(config, Map.of()).log())
+                .topicConfig(topic -> defaults)
                 .producerSettings(new ProducerSettings(
                         config.intValue("producer.id.expiration.ms"),
                         config.booleanValue("transaction.partition.verification.enable"),

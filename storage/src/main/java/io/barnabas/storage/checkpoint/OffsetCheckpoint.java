@@ -31,7 +31,8 @@ public final class OffsetCheckpoint {
             if (partition < 0 || partition > Integer.MAX_VALUE) {
                 throw CheckpointText.damaged(file, partition + " is not a partition");
             }
-            offsets.put(new TopicPartition(fields[0], (int) partition), CheckpointText.number(file, fields[2]));
+            offsets.put(
+                    new TopicPartition(fields[0].intern(), (int) partition), CheckpointText.number(file, fields[2]));
         }
         return offsets;
     }

@@ -82,7 +82,7 @@ public final class PartitionDirectory {
             int partition = Integer.parseInt(name.substring(dash + 1));
             return partition < 0 || name.charAt(dash + 1) == '+'
                     ? Optional.empty()
-                    : Optional.of(new TopicPartition(name.substring(0, dash), partition));
+                    : Optional.of(new TopicPartition(name.substring(0, dash).intern(), partition));
         } catch (NumberFormatException e) {
             return Optional.empty();
         }

@@ -14,8 +14,15 @@ import io.barnabas.protocol.wire.FileSource;
  * before keep reading the same bytes.
  */
 public final class LeasedFile implements FileSource {
+    /** A whole path for each file would be the largest part of the heap of an idle log. */
+    private record FileLocation(Path directory, String name) {
+        Path path() {
+            return directory.resolve(name);
+        }
+    }
+
     private final OpenFiles set;
-    private volatile Path path;
+    private volatile FileLocation location;
     private volatile FileChannel channel;
     private volatile boolean usedLately;
     /** Number of leases, plus 1 while the set keeps the file open; 0 means that the file is closed. */
@@ -26,13 +33,17 @@ public final class LeasedFile implements FileSource {
 
     private boolean heldBySet;
 
-    LeasedFile(OpenFiles set, Path path) {
+    LeasedFile(OpenFiles set, Path directory, String name) {
         this.set = set;
-        this.path = path;
+        this.location = new FileLocation(directory, name);
     }
 
     public Path path() {
-        return path;
+        return location.path();
+    }
+
+    public Path directory() {
+        return location.directory();
     }
 
     /**
@@ -71,7 +82,7 @@ public final class LeasedFile implements FileSource {
             }
             fresh = channel == null;
             if (fresh) {
-                channel = create ? set.disk().openOrCreate(path) : set.disk().open(path);
+                channel = create ? set.disk().openOrCreate(path()) : set.disk().open(path());
             }
             heldBySet = true;
             holds.set(2);
@@ -134,11 +145,11 @@ public final class LeasedFile implements FileSource {
      */
     public boolean rename(Path to) throws IOException {
         synchronized (this) {
-            boolean exists = set.disk().exists(path);
+            boolean exists = set.disk().exists(path());
             if (exists) {
-                set.disk().rename(path, to);
+                set.disk().rename(path(), to);
             }
-            path = to;
+            location = new FileLocation(to.getParent(), to.getFileName().toString());
             return exists;
         }
     }
@@ -150,32 +161,32 @@ public final class LeasedFile implements FileSource {
      */
     public void movedTo(Path directory) {
         synchronized (this) {
-            path = directory.resolve(path.getFileName());
+            location = new FileLocation(directory, location.name());
         }
     }
 
     /** Creates the file, empty, if it is absent; keeps no descriptor. For the writer. */
     public void create() throws IOException {
         synchronized (this) {
-            set.disk().openOrCreate(path).close();
+            set.disk().openOrCreate(path()).close();
         }
     }
 
     /** Makes the names of all files in this file's directory durable. */
     public void forceDirectory() throws IOException {
-        set.disk().forceDirectory(path.getParent());
+        set.disk().forceDirectory(directory());
     }
 
     /** Deletes the file, if it is there. */
     public void delete() throws IOException {
         synchronized (this) {
-            set.disk().delete(path);
+            set.disk().delete(path());
         }
     }
 
     /** When the file was last modified, by the file system's clock. */
     public long lastModifiedMs() throws IOException {
-        return set.disk().lastModifiedMs(path);
+        return set.disk().lastModifiedMs(path());
     }
 
     /** Stops keeping the file open; it closes with its last lease. */
@@ -217,7 +228,7 @@ public final class LeasedFile implements FileSource {
             try {
                 channel.close();
             } catch (IOException e) {
-                throw new UncheckedIOException("Cannot close " + path, e);
+                throw new UncheckedIOException("Cannot close " + path(), e);
             } finally {
                 channel = null;
                 set.closed();
@@ -227,6 +238,6 @@ public final class LeasedFile implements FileSource {
 
     @Override
     public String toString() {
-        return path.toString();
+        return path().toString();
     }
 }

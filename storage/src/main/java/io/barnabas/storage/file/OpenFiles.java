@@ -34,7 +34,13 @@ public final class OpenFiles {
 
     /** A handle for a file that may not exist yet. Opens nothing. */
     public LeasedFile file(Path path) {
-        return new LeasedFile(this, path);
+        return file(path.getParent(), path.getFileName().toString());
+    }
+
+    /** Like {@link #file(Path)}. The handles of a directory share its path. */
+    public LeasedFile file(Path directory, String name) {
+        // The first segments of all logs have the same names.
+        return new LeasedFile(this, directory, name.intern());
     }
 
     /**

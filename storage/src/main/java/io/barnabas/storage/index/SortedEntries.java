@@ -18,6 +18,7 @@ abstract class SortedEntries {
     private static final int TAIL_ENTRIES = 512;
     private static final int FIRST_TAIL_ENTRIES = 8;
     private static final int BLOCK_ENTRIES = 256;
+    private static final ByteBuffer NO_ENTRIES = ByteBuffer.allocate(0);
 
     private static final class Tail {
         final int firstEntry;
@@ -42,7 +43,7 @@ abstract class SortedEntries {
     SortedEntries(LeasedFile file, int entrySizeBytes, int entriesOnDisk) {
         this.file = file;
         this.entrySizeBytes = entrySizeBytes;
-        this.tail = new Tail(entriesOnDisk, ByteBuffer.allocate(0), 0);
+        this.tail = new Tail(entriesOnDisk, NO_ENTRIES, 0);
     }
 
     /** The key of an entry at this position of a buffer. */
@@ -97,7 +98,7 @@ abstract class SortedEntries {
         writeTail();
         var now = tail;
         int all = now.firstEntry + now.count;
-        tail = new Tail(all, ByteBuffer.allocate(0), 0);
+        tail = new Tail(all, NO_ENTRIES, 0);
         var channel = file.acquireOrCreate();
         try {
             if (channel.size() != (long) all * entrySizeBytes) {
@@ -141,7 +142,7 @@ abstract class SortedEntries {
             return;
         }
         fileChanged = true;
-        tail = new Tail(keep, ByteBuffer.allocate(0), 0);
+        tail = new Tail(keep, NO_ENTRIES, 0);
         var channel = file.acquire();
         try {
             channel.truncate((long) keep * entrySizeBytes);

@@ -9,6 +9,9 @@ public final class BatchTail {
     private static final int CHUNK_BATCHES = 32;
     private static final int MAX_CHUNKS = 16;
 
+    /** The first chunk is small, because every idle log has one. */
+    private static final int FIRST_CHUNK_BATCHES = 2;
+
     /** The position of one batch. */
     public record Place(int position, int endPosition) {
         public int sizeBytes() {
@@ -18,12 +21,14 @@ public final class BatchTail {
 
     private final long firstOffset;
     private final int startPosition;
-    private final long[] lastOffsets = new long[CHUNK_BATCHES];
-    private final int[] endPositions = new int[CHUNK_BATCHES];
+    private final long[] lastOffsets;
+    private final int[] endPositions;
     private BatchTail older;
     private int count;
 
     private BatchTail(BatchTail older, long firstOffset, int startPosition) {
+        this.lastOffsets = new long[older == null ? FIRST_CHUNK_BATCHES : CHUNK_BATCHES];
+        this.endPositions = new int[lastOffsets.length];
         this.older = older;
         this.firstOffset = firstOffset;
         this.startPosition = startPosition;
@@ -41,7 +46,7 @@ public final class BatchTail {
 
     /** Adds a batch and returns the newest chunk. Only the log's owner may call this. */
     public BatchTail add(long lastOffset, int endPosition) {
-        if (count == CHUNK_BATCHES) {
+        if (count == lastOffsets.length) {
             var next = new BatchTail(this, lastOffsets[count - 1] + 1, endPositions[count - 1]);
             var oldest = next;
             for (int i = 1; i < MAX_CHUNKS && oldest != null; i++) {
@@ -64,14 +69,13 @@ public final class BatchTail {
      */
     public Place find(int visibleCount, long offset) {
         var chunk = this;
-        int visible = visibleCount;
         while (chunk != null && offset < chunk.firstOffset) {
             chunk = chunk.older;
-            visible = CHUNK_BATCHES;
         }
         if (chunk == null) {
             return null;
         }
+        int visible = chunk == this ? visibleCount : chunk.lastOffsets.length;
         int at = chunk.indexOf(visible, offset);
         if (at == visible) {
             return null;
@@ -82,14 +86,13 @@ public final class BatchTail {
     /** End of the last batch that ends at or before a position; −1 if the tail does not reach back that far. */
     public int lastEndUpTo(int visibleCount, int position) {
         var chunk = this;
-        int visible = visibleCount;
         while (chunk != null && position < chunk.startPosition) {
             chunk = chunk.older;
-            visible = CHUNK_BATCHES;
         }
         if (chunk == null) {
             return -1;
         }
+        int visible = chunk == this ? visibleCount : chunk.lastOffsets.length;
         int end = chunk.startPosition;
         for (int low = 0, high = visible; low < high; ) {
             int middle = (low + high) >>> 1;
