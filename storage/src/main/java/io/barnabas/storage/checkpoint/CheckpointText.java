@@ -73,6 +73,10 @@ public final class CheckpointText {
 
     /** Replaces the file, durably. After a crash, it has either the old or the new content. */
     public static void write(Disk disk, Path file, List<String> entries) throws IOException {
+        disk.replace(file, content(entries));
+    }
+
+    public static byte[] content(List<String> entries) {
         var text = new StringBuilder(16 + 32 * entries.size())
                 .append(VERSION)
                 .append('\n')
@@ -81,6 +85,6 @@ public final class CheckpointText {
         for (var entry : entries) {
             text.append(entry).append('\n');
         }
-        disk.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+        return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -3,11 +3,14 @@ package io.barnabas.storage.dir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.file.DescriptorShortage;
@@ -35,6 +38,7 @@ public final class LogDirectory {
     private final AtomicInteger partitions = new AtomicInteger();
     private final Reserve reserve = new Reserve(this);
     private final DirectoryEntries entries = new DirectoryEntries(this);
+    private final Set<TopicPartition> awaitingFlush = ConcurrentHashMap.newKeySet();
     private final FlushTimes flushTimes;
     private final DirectReadBlocks directReadBlocks;
     private final Object marker = new Object();
@@ -58,6 +62,11 @@ public final class LogDirectory {
         this.flushTimes = new FlushTimes(clock);
         this.whenOffline = whenOffline;
         this.directReadBlocks = new DirectReadBlocks(files.disk(), path);
+    }
+
+    /** The partitions that the periodic flush must look at, so that idle ones cost it nothing. */
+    public Set<TopicPartition> awaitingFlush() {
+        return awaitingFlush;
     }
 
     public DirectReadBlocks directReadBlocks() {

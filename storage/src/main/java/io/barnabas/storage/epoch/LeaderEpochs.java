@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalInt;
 
 import io.barnabas.storage.checkpoint.CheckpointText;
@@ -60,6 +61,14 @@ public final class LeaderEpochs {
                     && Arrays.equals(starts, 0, count, other.starts, 0, otherCount);
         }
 
+        List<String> lines() {
+            var lines = new ArrayList<String>(size());
+            for (int i = 0; i < size(); i++) {
+                lines.add(epochs[i] + " " + starts[i]);
+            }
+            return lines;
+        }
+
         Entries with(int epoch, long start) {
             var grown = first(size() + 1);
             grown.epochs[size()] = epoch;
@@ -74,6 +83,9 @@ public final class LeaderEpochs {
     private boolean unwritten;
     /** What the file holds; null if that is not known. */
     private Entries stored;
+
+    /** Whether {@link #writeDraft} has written the epochs, and no flush has come between. */
+    private boolean hasDraft;
 
     private LeaderEpochs(Disk disk, Path directory) {
         this.disk = disk;
@@ -259,12 +271,9 @@ public final class LeaderEpochs {
             return false;
         }
         var now = entries;
-        var lines = new ArrayList<String>(now.size());
-        for (int i = 0; i < now.size(); i++) {
-            lines.add(now.epochs[i] + " " + now.starts[i]);
-        }
+        hasDraft = false;
         stored = null;
-        CheckpointText.write(disk, directory.resolve(FILE), lines);
+        CheckpointText.write(disk, directory.resolve(FILE), now.lines());
         stored = now;
         unwritten = false;
         return true;
@@ -277,6 +286,35 @@ public final class LeaderEpochs {
     public synchronized void flushBelow(long logEndOffset) throws IOException {
         if (stored == null || !stored.equalsBelow(logEndOffset, entries)) {
             flush();
+        }
+    }
+
+    /**
+     * The first of three steps that do the work of {@link #flush}, for a caller that syncs the file system between them.
+     * Precondition: the epochs do not change any more.
+     */
+    public synchronized void writeDraft() throws IOException {
+        if (unwritten) {
+            disk.write(Disk.temporaryOf(directory.resolve(FILE)), CheckpointText.content(entries.lines()));
+            hasDraft = true;
+        }
+    }
+
+    /** The second step, when the content of the draft is durable. */
+    public synchronized void installDraft() throws IOException {
+        if (hasDraft) {
+            var file = directory.resolve(FILE);
+            stored = null;
+            disk.rename(Disk.temporaryOf(file), file);
+        }
+    }
+
+    /** The third step, when its new name is durable. */
+    public synchronized void draftForced() {
+        if (hasDraft) {
+            hasDraft = false;
+            stored = entries;
+            unwritten = false;
         }
     }
 

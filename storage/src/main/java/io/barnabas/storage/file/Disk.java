@@ -89,6 +89,16 @@ public interface Disk {
     /** Makes creates, renames and deletes in this directory survive a power loss. */
     void forceDirectory(Path directory) throws IOException;
 
+    /** Whether {@link #forceFileSystem} works for this directory. May be slow. */
+    default boolean canForceFileSystem(Path directory) throws IOException {
+        return false;
+    }
+
+    /** Forces all files and directories on the file system of a directory, also those of other programs. */
+    default void forceFileSystem(Path directory) throws IOException {
+        throw new IOException("The file system of " + directory + " cannot be synced");
+    }
+
     /** Bytes an unprivileged process may still write to the file system of this path. */
     long usableBytes(Path path) throws IOException;
 
@@ -119,7 +129,7 @@ public interface Disk {
      * {@code <file>.tmp}, forces it, renames it over the file and forces the directory.
      */
     default void replace(Path file, byte[] content) throws IOException {
-        var temporary = file.resolveSibling(file.getFileName() + ".tmp");
+        var temporary = temporaryOf(file);
         try (var channel = openOrCreate(temporary)) {
             channel.truncate(0);
             writeFully(channel, content);
@@ -127,6 +137,11 @@ public interface Disk {
         }
         rename(temporary, file);
         forceDirectory(file.getParent());
+    }
+
+    /** Where the next content of a file is written before it replaces the file. */
+    static Path temporaryOf(Path file) {
+        return file.resolveSibling(file.getFileName() + ".tmp");
     }
 
     /** Writes a small file in place without forcing it: for content that can be derived again after a power loss. */

@@ -121,6 +121,16 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public boolean canForceFileSystem(Path directory) throws IOException {
+        return FileSystemSync.isAvailable(directory);
+    }
+
+    @Override
+    public void forceFileSystem(Path directory) throws IOException {
+        FileSystemSync.run(directory);
+    }
+
+    @Override
     public long device(Path directory) throws IOException {
         // A FileStore would tell two bind mounts of one file system apart.
         return directory.getFileSystem().supportedFileAttributeViews().contains("unix")

@@ -123,6 +123,16 @@ final class SparingDisk implements Disk {
     }
 
     @Override
+    public boolean canForceFileSystem(Path directory) throws IOException {
+        return disk.canForceFileSystem(directory);
+    }
+
+    @Override
+    public void forceFileSystem(Path directory) throws IOException {
+        disk.forceFileSystem(directory);
+    }
+
+    @Override
     public long device(Path directory) throws IOException {
         return disk.device(directory);
     }

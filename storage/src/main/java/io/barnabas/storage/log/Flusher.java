@@ -25,6 +25,7 @@ final class Flusher {
     private volatile long lastFlushMs;
     private final long directoryEntry;
     private boolean directoryEntryForced;
+    private boolean lastNamesForced;
     /** Whether the log was removed from its store. Another log's files may now be at the same path. */
     private boolean gone;
 
@@ -73,6 +74,11 @@ final class Flusher {
         return durable > activeBase ? durable - 1 : durable;
     }
 
+    /** Whether {@link #flushRolled} has anything to do. */
+    boolean hasUnflushedRolled(LogView view) {
+        return view.active().baseOffset() > Math.min(recoveryPoint, indexesForcedUpTo);
+    }
+
     long lastFlushMs() {
         return lastFlushMs;
     }
@@ -105,7 +111,10 @@ final class Flusher {
         if (gone) {
             return;
         }
-        lastFlushMs = nowMs;
+        // A flush that leaves records out must not postpone the one that flush.ms demands.
+        if (upTo >= view.logEndOffset()) {
+            lastFlushMs = nowMs;
+        }
         long activeBase = view.active().baseOffset();
         if (upTo <= recoveryPoint && indexesForcedUpTo >= activeBase) {
             return;
@@ -133,7 +142,7 @@ final class Flusher {
                     view.segment(i).force(i < last);
                 }
             }
-            if (newFiles && !namesForced) {
+            if (newFiles && !namesForced && !lastNamesForced) {
                 directory.disk().forceDirectory(path);
             }
             if (newId) {
@@ -154,6 +163,11 @@ final class Flusher {
             directory.entries().force(directoryEntry);
             directoryEntryForced = true;
         }
+    }
+
+    /** Notes that the names of all files are durable. Precondition: the log gets no further segments. */
+    synchronized void lastNamesForced() {
+        lastNamesForced = true;
     }
 
     /** Makes all later flushes do nothing. Waits for a running flush. */

@@ -125,6 +125,16 @@ final class LogState {
         long lastStable =
                 firstUnstable < 0 ? highWatermark : Math.min(highWatermark, Math.max(firstUnstable, logStartOffset));
         view = chain.view(logStartOffset, highWatermark, lastStable);
+        scheduleFlush();
+    }
+
+    /** See {@link PartitionLog#scheduleFlush}. */
+    void scheduleFlush() {
+        var now = view;
+        if (flusher.hasUnflushedRolled(now)
+                || (config.flushMs() != Long.MAX_VALUE && now.logEndOffset() > flusher.recoveryPoint())) {
+            context.directory().awaitingFlush().add(partition());
+        }
     }
 
     /** Makes the published records durable. Thread-safe. */

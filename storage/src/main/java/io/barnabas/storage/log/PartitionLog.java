@@ -148,6 +148,7 @@ public final class PartitionLog {
     /** Takes effect with the next append. Thread-safe. */
     public void reconfigure(LogConfig newConfig) {
         state.config = newConfig;
+        scheduleFlush();
     }
 
     /** The log as last published. Thread-safe. */
@@ -414,6 +415,11 @@ public final class PartitionLog {
     /** Makes rolled segments and their indexes durable, if there is space. Thread-safe; may wait for the disk. */
     public void flushRolled(long nowMs) throws StorageException {
         state.flusher.flushRolled(state.currentView, nowMs);
+    }
+
+    /** Joins {@link LogDirectory#awaitingFlush} if rolled segments or {@code flush.ms} need a flush. Thread-safe. */
+    public void scheduleFlush() {
+        state.scheduleFlush();
     }
 
     /** Whether {@code flush.ms} has passed since the last flush. Thread-safe. */

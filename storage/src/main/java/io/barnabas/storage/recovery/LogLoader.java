@@ -124,6 +124,10 @@ public final class LogLoader {
         epochs.truncateFromStart(logStart);
         ProducerRebuild.fillIndexes(producers, segments, logStart, reindexed, nowMs);
         ProducerRebuild.rebuild(producers, segments, logStart, nextOffset, rebuilt, nowMs);
+        if (cleanShutdown) {
+            // A log that nobody uses needs no descriptors.
+            segments.forEach(Segment::discard);
+        }
         long trustedUpTo = cleanShutdown ? nextOffset : Math.min(recoveryPoint, nextOffset);
         return new LoadedLog(List.copyOf(segments), logStart, nextOffset, trustedUpTo, epochs, producers);
     }

@@ -41,7 +41,7 @@ public final class ProducerRebuild {
                 rebuilt.isEmpty() ? endOffset : Math.min(endOffset, Math.max(rebuilt.first(), logStartOffset));
         producers.cutSnapshotsAbove(endOffset);
         long from = Math.max(producers.reload(logStartOffset, snapshotUpTo, nowMs), logStartOffset);
-        for (int i = 0; i < segments.size(); i++) {
+        for (int i = 0; i < segments.size() && from < endOffset; i++) {
             var segment = segments.get(i);
             long nextBase = i + 1 < segments.size() ? segments.get(i + 1).baseOffset() : Long.MAX_VALUE;
             if (nextBase <= from || segment.sizeBytes() == 0) {

@@ -38,6 +38,9 @@ public final class Segment {
     /** Whether the files were complete and durable when they were loaded, and are still the same. */
     private boolean asLoaded;
 
+    /** Whether the offset and time indexes are complete and durable, in a log that is being closed. */
+    private boolean indexesForced;
+
     private Segment(
             OpenFiles files,
             Path directory,
@@ -50,19 +53,17 @@ public final class Segment {
             String suffix) {
         this.baseOffset = baseOffset;
         this.batches = new BatchFile(
-                files.file(directory.resolve(SegmentNames.name(baseOffset, SegmentNames.LOG) + suffix)),
-                baseOffset,
-                sizeBytes);
+                files.file(directory, SegmentNames.name(baseOffset, SegmentNames.LOG) + suffix), baseOffset, sizeBytes);
         this.offsetIndex = new OffsetIndex(
-                files.file(directory.resolve(SegmentNames.name(baseOffset, SegmentNames.INDEX) + suffix)),
+                files.file(directory, SegmentNames.name(baseOffset, SegmentNames.INDEX) + suffix),
                 baseOffset,
                 offsetEntries);
         this.timeIndex = new TimeIndex(
-                files.file(directory.resolve(SegmentNames.name(baseOffset, SegmentNames.TIME_INDEX) + suffix)),
+                files.file(directory, SegmentNames.name(baseOffset, SegmentNames.TIME_INDEX) + suffix),
                 baseOffset,
                 timeEntries);
         this.transactionIndex = new TransactionIndex(
-                files.file(directory.resolve(SegmentNames.name(baseOffset, SegmentNames.TXN_INDEX) + suffix)),
+                files.file(directory, SegmentNames.name(baseOffset, SegmentNames.TXN_INDEX) + suffix),
                 baseOffset,
                 transactionIndexBytes);
         this.createdMs = createdMs;
@@ -232,7 +233,12 @@ public final class Segment {
 
     /** Whether the last entries of both indexes match the batches. Check this before you append to the segment. */
     public boolean hasFittingIndexes() throws IOException {
-        return (offsetIndex.entries() == 0 || lastIndexedPosition() > 0) && indexedMaxTimestamp() != null;
+        if (offsetIndex.entries() > 0 && lastIndexedPosition() <= 0) {
+            return false;
+        }
+        // Retention would otherwise open the files of every idle log again.
+        maxTimestamp = indexedMaxTimestamp();
+        return maxTimestamp != null;
     }
 
     private void warnOfWrongIndex(LeasedFile index) {
@@ -323,7 +329,7 @@ public final class Segment {
 
     /** How much earlier this segment rolls. The segments of different logs get different values below the limit. */
     private long jitterMs(long maxMs) {
-        return maxMs == 0 ? 0 : (log().path().hashCode() * 0x9E3779B97F4A7C15L >>> 1) % maxMs;
+        return maxMs == 0 ? 0 : ((log().directory().hashCode() + baseOffset) * 0x9E3779B97F4A7C15L >>> 1) % maxMs;
     }
 
     private long waitedMs(long nowMs, long timestampMs) throws IOException {
@@ -365,17 +371,33 @@ public final class Segment {
         if (asLoaded) {
             return;
         }
-        seal();
         if (!dataForced) {
             force(log());
         }
-        if (offsetIndex.hasChangedFile()) {
-            force(offsetIndex.file());
-        }
-        if (timeIndex.hasChangedFile()) {
-            force(timeIndex.file());
+        if (!indexesForced) {
+            seal();
+            if (offsetIndex.hasChangedFile()) {
+                force(offsetIndex.file());
+            }
+            if (timeIndex.hasChangedFile()) {
+                force(timeIndex.file());
+            }
         }
         transactionIndex.force();
+    }
+
+    /** Completes and closes the offset and time indexes of a log that is being closed. Forces nothing. */
+    public void closeIndexes() throws IOException {
+        if (sizeBytes() > 0) {
+            seal();
+            offsetIndex.file().discard();
+            timeIndex.file().discard();
+        }
+    }
+
+    /** Tells {@link #finish} that the file system was synced after {@link #closeIndexes}. */
+    public void indexesForced() {
+        indexesForced = true;
     }
 
     /** Forces the segment's data to the disk, and its indexes if asked. Thread-safe. */

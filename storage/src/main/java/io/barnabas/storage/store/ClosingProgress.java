@@ -26,6 +26,12 @@ final class ClosingProgress {
         lines.tryTake();
     }
 
+    synchronized void smallFilesWritten(int percent) {
+        if (lines.tryTake()) {
+            LOG.info("Closing {}: {} % of the indexes, epochs and snapshots are written", directory, percent);
+        }
+    }
+
     synchronized void partitionDone() {
         closed++;
         if (lines.tryTake()) {

@@ -159,11 +159,19 @@ public final class LogStore implements AutoCloseable {
 
     /** Makes this log the one that its partition uses from now on. Called only while the broker starts. */
     void use(PartitionLog log) {
-        var before = logs.put(log.partition(), log);
+        var before = put(log);
         if (before != null && before != log) {
             unused.add(before);
         }
         unused.remove(log);
+    }
+
+    /** Returns the log that the partition had before, or null. */
+    PartitionLog put(PartitionLog log) {
+        var before = logs.put(log.partition(), log);
+        // Until now, the periodic flush would not have found this log.
+        log.scheduleFlush();
+        return before;
     }
 
     /** Closes the unused log at this path, because its directory is about to be renamed. */
@@ -200,7 +208,7 @@ public final class LogStore implements AutoCloseable {
             throw directory.fail("Cannot rename the copy of " + copy.partition(), e);
         }
         copy.abandon();
-        logs.put(copy.partition(), LogSwap.renamed(copy, context(copy.partition(), directory, path), clock.nowMs()));
+        put(LogSwap.renamed(copy, context(copy.partition(), directory, path), clock.nowMs()));
     }
 
     boolean isHeld(TopicPartition partition) {
@@ -458,7 +466,7 @@ public final class LogStore implements AutoCloseable {
     }
 
     void moved(LogMove move, PartitionLog promoted) {
-        logs.put(promoted.partition(), promoted);
+        put(promoted);
         futures.ended(move);
         futures.forget(move.copy());
         promoted.directory().partitions().incrementAndGet();
@@ -488,19 +496,27 @@ public final class LogStore implements AutoCloseable {
 
     /** Flushes logs whose {@code flush.ms} is due, and rolled segments. The maintenance thread calls this. */
     public void flushDue() {
-        for (var log : logs.values()) {
-            if (log.directory().isOnline()) {
-                long nowMs = clock.nowMs();
-                try {
-                    if (log.flushDue(nowMs)) {
-                        log.flushUnlessFull(nowMs);
-                    } else {
-                        log.flushRolled(nowMs);
-                    }
-                } catch (StorageException e) {
-                    LOG.debug("{} is not flushed: its directory is offline, or there is no space", log, e);
-                }
+        for (var directory : online()) {
+            for (var partition : List.copyOf(directory.awaitingFlush())) {
+                // This comes first, so that a change in this moment adds the partition again.
+                directory.awaitingFlush().remove(partition);
+                log(partition).ifPresent(this::flushIfDue);
             }
+        }
+    }
+
+    private void flushIfDue(PartitionLog log) {
+        long nowMs = clock.nowMs();
+        try {
+            if (log.flushDue(nowMs)) {
+                log.flushUnlessFull(nowMs);
+            } else {
+                log.flushRolled(nowMs);
+            }
+        } catch (StorageException e) {
+            LOG.debug("{} is not flushed: its directory is offline, or there is no space", log, e);
+        } finally {
+            log.scheduleFlush();
         }
     }
 

@@ -59,6 +59,11 @@ public final class LogStoreConfig {
         return parts.recoveryThreadsPerDir;
     }
 
+    /** From so many changed logs in a directory on, a stop syncs the file system, which waits for other programs too. */
+    int bulkFlushLogs() {
+        return parts.bulkFlushLogs;
+    }
+
     public int maxOpenFiles() {
         return parts.maxOpenFiles;
     }
@@ -117,6 +122,7 @@ public final class LogStoreConfig {
         private final int nodeId;
         private final String clusterId;
         private int recoveryThreadsPerDir = 1;
+        private int bulkFlushLogs = 1_000;
         private int maxOpenFiles = DEFAULT_MAX_OPEN_FILES;
         private Function<String, LogConfig> topicConfig = topic -> LogConfig.DEFAULTS;
         private ProducerSettings producerSettings = ProducerSettings.DEFAULT;
@@ -140,6 +146,11 @@ public final class LogStoreConfig {
         /** {@code num.recovery.threads.per.data.dir}: threads that load and close logs, at least 1. */
         public Builder recoveryThreadsPerDir(int threads) {
             recoveryThreadsPerDir = threads;
+            return this;
+        }
+
+        Builder bulkFlushLogs(int logs) {
+            bulkFlushLogs = logs;
             return this;
         }
 

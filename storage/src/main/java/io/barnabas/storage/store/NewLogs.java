@@ -191,7 +191,7 @@ final class NewLogs {
 
     private void add(PartitionLog log) {
         log.directory().partitions().incrementAndGet();
-        logs.put(log.partition(), log);
+        store.put(log);
     }
 
     /** Makes sure that no earlier log with this name is in the way of a new one in the directory, or can come back. */

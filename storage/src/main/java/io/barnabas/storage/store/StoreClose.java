@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.log.BulkFlush;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class StoreClose {
         // the log is copied again.
         var closing = open.stream().filter(log -> !log.isPartlyTruncated()).toList();
         var progress = new ClosingProgress(directory, closing.size());
+        BulkFlush.beforeClosing(directory, closing, config.bulkFlushLogs(), progress::smallFilesWritten);
         Parallel.forEach("log-closing-" + directory, config.recoveryThreadsPerDir(), closing, log -> {
             log.close(clock.nowMs());
             open.remove(log);

@@ -90,7 +90,7 @@ public final class SimulatedDisk implements Disk {
 
     /**
      * Makes all operations fail that the predicate accepts. Their names are "read", "write", "truncate", "force",
-     * "rename", "delete" and "create".
+     * "sync", "rename", "delete" and "create".
      */
     public void failWhen(BiPredicate<String, Path> operationAndPath) {
         failing = operationAndPath;
@@ -270,6 +270,26 @@ public final class SimulatedDisk implements Disk {
             return;
         }
         throw new NoSuchFileException(directory.toString());
+    }
+
+    @Override
+    public boolean canForceFileSystem(Path directory) {
+        return true;
+    }
+
+    @Override
+    public synchronized void forceFileSystem(Path directory) throws IOException {
+        check("sync", directory);
+        forceAll(node(directory));
+    }
+
+    private static void forceAll(Node node) {
+        if (node instanceof DirectoryNode directory) {
+            directory.force();
+            directory.entries.values().forEach(SimulatedDisk::forceAll);
+        } else {
+            ((FileNode) node).file().force();
+        }
     }
 
     @Override

@@ -499,6 +499,7 @@ class CrashSimulationTest {
                 disk.failWhen((operation, path) -> path.startsWith(broken));
             }
             var config = StoredLogs.builder(logConfig, DIRS.toArray(Path[]::new))
+                    .bulkFlushLogs(2)
                     .recordedTopicId(partition ->
                             models.get(partition.partition()).partition.topicId())
                     .recordedIn((partition, directory) -> directory.path().equals(recorded.get(partition)))

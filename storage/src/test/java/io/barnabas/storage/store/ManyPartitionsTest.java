@@ -5,15 +5,20 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import com.sun.management.ThreadMXBean;
+import io.barnabas.storage.checkpoint.CleanShutdown;
+import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.RealDisk;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
@@ -21,6 +26,8 @@ import io.barnabas.storage.log.Batches;
 import io.barnabas.storage.log.LogConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,6 +44,7 @@ class ManyPartitionsTest {
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private SimulatedDisk disk = new SimulatedDisk();
     private long nowMs = 1_000_000;
+    private int bulkFlushLogs = Integer.MAX_VALUE;
 
     private LogStore open() {
         disk.failWhen((operation, path) -> {
@@ -46,6 +54,7 @@ class ManyPartitionsTest {
         var config = StoredLogs.builder(CONFIG, DIRECTORY)
                 .maxOpenFiles(4 * PARTITIONS)
                 .recoveryThreadsPerDir(1)
+                .bulkFlushLogs(bulkFlushLogs)
                 .build();
         return LogStore.open(config, disk, () -> nowMs);
     }
@@ -127,8 +136,10 @@ class ManyPartitionsTest {
     }
 
     /** Before some of the stops the process was killed, so that the page cache has more than the disk. */
-    @Test
-    void aPowerLossAfterAStopLosesNothing() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, Integer.MAX_VALUE})
+    void aPowerLossAfterAStopLosesNothing(int minLogs) throws IOException {
+        bulkFlushLogs = minLogs;
         for (int seed = 0; seed < 100; seed++) {
             var random = new Random(seed);
             disk = new SimulatedDisk();
@@ -179,6 +190,124 @@ class ManyPartitionsTest {
                 1, ofOnePartition("read").stream().filter("topic-7"::equals).count());
         for (var operation : List.of("create", "write", "truncate", "force", "rename", "delete")) {
             assertEquals(List.of(), ofOnePartition(operation), operation);
+        }
+    }
+
+    @Test
+    void aStopOfManyChangedLogsForcesOnlyTheirRecordsOneByOne() throws IOException {
+        bulkFlushLogs = PARTITIONS;
+        var store = open();
+        writeToAll(store, PARTITIONS, 0);
+        store.close();
+        assertEquals(List.of(".log"), ofOnePartition("force"));
+        assertEquals(
+                2, calls.stream().filter(new Call("sync", DIRECTORY)::equals).count());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aStopForcesEachFileIfASyncOfTheFileSystemFails(int failing) throws IOException {
+        bulkFlushLogs = PARTITIONS;
+        var store = open();
+        writeToAll(store, PARTITIONS, 0);
+        var syncs = new AtomicInteger();
+        disk.failWhen((operation, path) -> {
+            calls.add(new Call(operation, path));
+            return operation.equals("sync") && syncs.incrementAndGet() == failing;
+        });
+        store.close();
+        assertEquals(
+                List.of(".log", ".timeindex", "leader-epoch-checkpoint.tmp", "partition.metadata", "topic-7"),
+                ofOnePartition("force"));
+        assertTrue(disk.exists(DIRECTORY.resolve(CleanShutdown.FILE)));
+    }
+
+    @Test
+    void aBulkFlushMakesTheSameFilesDurableAsAnOrdinaryStop() throws IOException {
+        stopInSecondEpoch(Integer.MAX_VALUE);
+        var expected = filesOfFirstPartition();
+        bulkFlushLogs = 1;
+        for (int seed = 0; seed < 10; seed++) {
+            stopInSecondEpoch(Integer.MAX_VALUE);
+            disk = disk.crash(new Random(seed));
+            assertEquals(expected, filesOfFirstPartition());
+        }
+    }
+
+    @Test
+    void aPowerLossAtAnyStepOfABulkFlushIsRecovered() throws IOException {
+        bulkFlushLogs = 1;
+        var random = new Random(1);
+        boolean isClean = false;
+        for (int steps = 0; !isClean; steps++) {
+            stopInSecondEpoch(steps);
+            disk = disk.crash(random);
+            isClean = disk.exists(DIRECTORY.resolve(CleanShutdown.FILE));
+            // Kafka would not start with a torn file.
+            assertTrue(LeaderEpochs.load(disk, DIRECTORY.resolve("topic-0")).size() > 0, "step " + steps);
+            try (var store = open()) {
+                var log = StoredLogs.log(store, 0);
+                int last = (int) log.view().logEndOffset() - 1;
+                assertTrue(last == 1 || (last == 0 && !isClean), "step " + steps);
+                assertEquals(OptionalInt.of(last), log.epochAt(last), "step " + steps);
+                assertEquals(last, log.offsetOfMaxTimestamp().offset(), "step " + steps);
+            }
+        }
+    }
+
+    /** @param steps how many operations of the last stop reach the disk */
+    private void stopInSecondEpoch(int steps) throws IOException {
+        disk = new SimulatedDisk();
+        nowMs = 1_000_000;
+        try (var store = open()) {
+            writeToAll(store, 1, 0);
+        }
+        try (var store = open()) {
+            writeToAll(store, 2, 1);
+            var done = new AtomicInteger();
+            disk.failWhen((operation, path) -> done.incrementAndGet() > steps);
+        }
+    }
+
+    private List<String> filesOfFirstPartition() throws IOException {
+        var directory = DIRECTORY.resolve("topic-0");
+        var files = new ArrayList<String>();
+        for (var name : disk.list(directory)) {
+            files.add(name + Arrays.toString(disk.readAll(directory.resolve(name))));
+        }
+        return files;
+    }
+
+    @Test
+    void unusedPartitionsCostNoDescriptorAndNoPeriodicCall() throws IOException {
+        try (var store = restartedAfterWrites()) {
+            calls.clear();
+            assertEquals(Set.of(), store.directories().get(0).awaitingFlush());
+            store.flushDue();
+            for (var log : store.logs()) {
+                assertEquals(0, log.deletableUpTo(nowMs));
+            }
+            assertEquals(List.of(), List.copyOf(calls));
+            assertEquals(0, store.openFiles());
+        }
+    }
+
+    @Test
+    void checksBeforeFlushMsHasPassedDoNotPostponeTheFlush() throws IOException {
+        try (var store = open()) {
+            writeToAll(store, 2, 0);
+            var log = StoredLogs.log(store, 0);
+            log.reconfigure(LogConfig.builder().flushMs(5_000).build());
+            for (int flushed = 0; flushed < 2; flushed++) {
+                for (int second = 0; second < 5; second++) {
+                    assertEquals(flushed, log.recoveryPoint());
+                    nowMs += 1_000;
+                    store.flushDue();
+                }
+                assertEquals(flushed + 1, log.recoveryPoint());
+                assertEquals(Set.of(), log.directory().awaitingFlush());
+                writeToAll(store, 2, 0);
+            }
         }
     }
 
