@@ -35,7 +35,7 @@ final class RequestCounts {
         });
     }
 
-    /** @param secondName a name under which the request is counted as well; null if there is none */
+    /** @param secondName a name under which the request is counted as well, and no other API is; null if there is none */
     void answered(
             RequestPhase.PhaseTimes times,
             ApiKey api,
@@ -45,13 +45,18 @@ final class RequestCounts {
             int responseSizeBytes,
             Message response,
             String secondName) {
-        of(api).answered(version, totalNs, requestSizeBytes, responseSizeBytes, response);
-        of(api).took(times);
-        if (secondName != null) {
-            var second = telemetry.request(secondName);
-            second.took(times);
-            second.answered(version, totalNs, requestSizeBytes, responseSizeBytes, response);
+        var counters = secondName == null ? of(api) : partOf(of(api), secondName);
+        counters.answered(version, totalNs, requestSizeBytes, responseSizeBytes, response);
+        counters.took(times);
+    }
+
+    private RequestTelemetry partOf(RequestTelemetry whole, String name) {
+        var part = whole.partNamed(name);
+        if (part == null) {
+            part = telemetry.request(name);
+            whole.include(part);
         }
+        return part;
     }
 
     private RequestTelemetry of(ApiKey api) {

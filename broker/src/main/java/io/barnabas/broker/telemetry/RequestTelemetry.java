@@ -2,8 +2,10 @@ package io.barnabas.broker.telemetry;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 import io.barnabas.protocol.wire.Message;
@@ -27,6 +29,8 @@ public final class RequestTelemetry {
     private final TimeHistogram total = new TimeHistogram();
     private final TimeHistogram requestSizes = new TimeHistogram();
     private final TimeHistogram[] phases = new TimeHistogram[PHASES.length];
+    /** What these count shows here, too, so that a request with two names is counted only once. */
+    private final CopyOnWriteArrayList<RequestTelemetry> parts = new CopyOnWriteArrayList<>();
     /** Created only once, because it is used for every response. */
     private final IntConsumer errors = this::error;
 
@@ -67,6 +71,27 @@ public final class RequestTelemetry {
                 .increment();
     }
 
+    /** The part with this name; null if {@link #include} has not added it. */
+    public RequestTelemetry partNamed(String name) {
+        for (int i = 0; i < parts.size(); i++) {
+            if (parts.get(i).api.equals(name)) {
+                return parts.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** From now on, these counters also show all requests of a part. A second call for it changes nothing. */
+    public void include(RequestTelemetry part) {
+        if (parts.addIfAbsent(part)) {
+            total.include(part.total);
+            requestSizes.include(part.requestSizes);
+            for (var phase : PHASES) {
+                timesOf(phase).include(part.timesOf(phase));
+            }
+        }
+    }
+
     String api() {
         return api;
     }
@@ -84,19 +109,29 @@ public final class RequestTelemetry {
     }
 
     long requestSizeBytes() {
-        return requestBytes.sum();
+        return requestBytes.sum()
+                + parts.stream().mapToLong(RequestTelemetry::requestSizeBytes).sum();
     }
 
     long responseSizeBytes() {
-        return responseBytes.sum();
+        return responseBytes.sum()
+                + parts.stream().mapToLong(RequestTelemetry::responseSizeBytes).sum();
     }
 
     Map<Integer, Long> requestsByVersion() {
-        return counted(byVersion, 0);
+        return withParts(counted(byVersion, 0), RequestTelemetry::requestsByVersion);
     }
 
     Map<Integer, Long> errorsByCode() {
-        return counted(byError, LOWEST_ERROR);
+        return withParts(counted(byError, LOWEST_ERROR), RequestTelemetry::errorsByCode);
+    }
+
+    private Map<Integer, Long> withParts(
+            Map<Integer, Long> counts, Function<RequestTelemetry, Map<Integer, Long>> ofPart) {
+        for (var part : parts) {
+            ofPart.apply(part).forEach((key, count) -> counts.merge(key, count, Long::sum));
+        }
+        return counts;
     }
 
     private static LongAdder adder(AtomicReferenceArray<LongAdder> adders, int index) {

@@ -2,6 +2,7 @@ package io.barnabas.broker.network;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +15,7 @@ import io.barnabas.broker.request.LocalWorkFuture;
 import io.barnabas.broker.telemetry.DeclaredValues;
 import io.barnabas.broker.testing.RawClient;
 import io.barnabas.protocol.message.ApiKey;
+import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.HeartbeatRequest;
 import io.barnabas.protocol.message.HeartbeatResponse;
 import io.barnabas.protocol.message.ListGroupsRequest;
@@ -73,6 +75,25 @@ class RequestFiguresTest {
         assertEquals(3, value("RequestMetrics LocalTimeMs Heartbeat"));
         assertEquals(0, value("RequestMetrics RemoteTimeMs Heartbeat"));
         assertEquals(0, value("RequestChannel ResponseQueueSize"));
+    }
+
+    @Test
+    void aRequestWithTwoNamesShowsOnceUnderEach() {
+        // The listeners of a broker and of its controller share the counters.
+        for (int server = 0; server < 2; server++) {
+            var counts = new RequestCounts(listeners.node.telemetry);
+            for (var name : Arrays.asList("FetchConsumer", "FetchConsumer", "FetchFollower", null)) {
+                counts.answered(
+                        phase -> 1_000_000, ApiKey.FETCH, (short) 12, 5_000_000, 10, 20, new FetchResponse(), name);
+            }
+        }
+        Map.of("Fetch", 8.0, "FetchConsumer", 4.0, "FetchFollower", 2.0).forEach((name, count) -> {
+            assertEquals(count, value("RequestMetrics RequestsPerSec " + name + " 12"));
+            assertEquals(count, value("RequestMetrics ErrorsPerSec " + name + " NONE"));
+            assertEquals(count, value("RequestMetrics LocalTimeMs " + name));
+            assertEquals(5 * count, value("RequestMetrics TotalTimeMs " + name));
+            assertEquals(10 * count, value("RequestMetrics RequestBytes " + name), 1e-6);
+        });
     }
 
     @Test

@@ -269,6 +269,24 @@ class TelemetryTest {
         assertEquals(0.016, TimeHistogram.upperBoundMs(0));
     }
 
+    @Test
+    void aHistogramShowsAllThreadsAndParts() throws InterruptedException {
+        var whole = new TimeHistogram();
+        var part = new TimeHistogram();
+        whole.include(part);
+        assertEquals(0, whole.minMs());
+        for (int ms = 1; ms <= 20; ms++) {
+            var histogram = ms <= 10 ? part : whole;
+            long ns = ms * 1_000_000L;
+            var thread = new Thread(() -> histogram.record(ns));
+            thread.start();
+            thread.join();
+        }
+        assertEquals(20, whole.count());
+        assertEquals(List.of(1.0, 20.0, 210.0), List.of(whole.minMs(), whole.maxMs(), whole.sumMs()));
+        assertEquals(List.of(1.0, 10.0, 55.0), List.of(part.minMs(), part.maxMs(), part.sumMs()));
+    }
+
     private HttpResponse<String> get(AdminEndpoint endpoint, String path) throws Exception {
         return ask("GET", endpoint, path);
     }
