@@ -61,7 +61,7 @@ record ConnectionPipeline(
         var counts = guards.quotas().connections(limits.ofController() == limits);
         AddressGate.addTo(channel, connection, counts, limits.roleOf(connection.listenerName()), limits.closings());
         pipeline.addLast(admission, new IdleCloser(settings.maxIdleMs(), limits.nanoTime()));
-        if (!TlsStage.addTo(channel, connection, guards.tls(), limits, loginThread)) {
+        if (!TlsStage.addTo(channel, connection, frames, guards.tls(), limits, loginThread)) {
             // Under TLS, this would read ciphertext into the frames.
             channel.config().setRecvByteBufAllocator(new FrameReads(frames));
         }

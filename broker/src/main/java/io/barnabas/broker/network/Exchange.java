@@ -156,8 +156,12 @@ final class Exchange implements RequestPhase.PhaseTimes {
         return message == null ? null : request.handler().failure(request.context(), message, error);
     }
 
-    /** Encodes the response, or sets {@link #failure} if that fails. */
-    void encode() {
+    /**
+     * Encodes the response, or sets {@link #failure} if that fails.
+     *
+     * @param expectedBytes see {@link FrameEncoder#response}
+     */
+    void encode(int expectedBytes) {
         if (response == null || encoded != null) {
             return;
         }
@@ -165,7 +169,7 @@ final class Exchange implements RequestPhase.PhaseTimes {
             if (charge != null) {
                 charge.settle(context(), message, response, responseVersion());
             }
-            encoded = FrameEncoder.response(request.context(), response, responseVersion());
+            encoded = FrameEncoder.response(request.context(), response, responseVersion(), expectedBytes);
         } catch (RuntimeException e) {
             failure = e;
         }

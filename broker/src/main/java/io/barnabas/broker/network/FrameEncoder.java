@@ -24,6 +24,10 @@ import io.netty.channel.ChannelHandlerContext;
 public final class FrameEncoder {
     /** Enough for a Produce or Fetch response about one partition. */
     private static final int FIRST_BYTES = 128;
+    /** Room for a message that is a little larger than the one before. */
+    private static final int SPARE_BYTES = 32;
+
+    private static final int MAX_FIRST_BYTES = 8 << 10;
     /**
      * The largest message that is encoded. The limit depends on the heap, because a message is copied as it grows and
      * once more when it is sent.
@@ -33,9 +37,14 @@ public final class FrameEncoder {
 
     private FrameEncoder() {}
 
-    /** Any thread. */
-    static WireWriter response(RequestContext request, ApiMessage response, short version) {
-        var writer = begin();
+    /**
+     * Any thread.
+     *
+     * @param expectedBytes {@link WireWriter#copiedBytes} of the connection's last message, because most connections
+     *     repeat themselves; 0 if that is unknown
+     */
+    static WireWriter response(RequestContext request, ApiMessage response, short version, int expectedBytes) {
+        var writer = begin(expectedBytes);
         new ResponseHeader()
                 .correlationId(request.correlationId())
                 .write(writer, request.api().responseHeaderVersion(version));
@@ -43,10 +52,10 @@ public final class FrameEncoder {
         return writer;
     }
 
-    /** Any thread. */
+    /** Like {@link #response}. */
     public static WireWriter request(
-            ApiKey api, short version, int correlationId, String clientId, ApiMessage request) {
-        var writer = begin();
+            ApiKey api, short version, int correlationId, String clientId, ApiMessage request, int expectedBytes) {
+        var writer = begin(expectedBytes);
         new RequestHeader()
                 .requestApiKey(api.id())
                 .requestApiVersion(version)
@@ -57,8 +66,9 @@ public final class FrameEncoder {
         return writer;
     }
 
-    private static WireWriter begin() {
-        var writer = new WireWriter(FIRST_BYTES, MAX_BYTES);
+    private static WireWriter begin(int expectedBytes) {
+        int firstBytes = Math.max(FIRST_BYTES, Math.min(expectedBytes, MAX_FIRST_BYTES) + SPARE_BYTES);
+        var writer = new WireWriter(firstBytes, MAX_BYTES);
         writer.int32(0);
         return writer;
     }
@@ -72,14 +82,14 @@ public final class FrameEncoder {
         List<Chunk> chunks = encoded.chunks();
         var head = ((Chunk.Bytes) chunks.get(0)).buffer();
         head.putInt(head.position(), encoded.sizeBytes() - Integer.BYTES);
-        boolean mayGather = chunks.size() > 1 && !TlsWrites.isOf(context.channel());
+        boolean encrypts = TlsWrites.isOf(context.channel());
         int queuedBytes = 0;
         int unwritten = 0;
-        boolean gathers = false;
+        boolean gathers = encrypts;
         for (int i = 0; i < chunks.size(); i++) {
             if (!(chunks.get(i) instanceof Chunk.FileRange range)) {
                 queuedBytes += chunks.get(i).sizeBytes();
-            } else if (mayGather && GatheredRegion.suits(range)) {
+            } else if (encrypts || GatheredRegion.suits(range)) {
                 gathers = true;
             } else {
                 write(context, chunks, unwritten, i, gathers);
@@ -92,10 +102,11 @@ public final class FrameEncoder {
         return queuedBytes;
     }
 
-    /** @param gathers false if all these chunks are in memory */
+    /** @param gathers must be true unless all these chunks are in memory */
     private static void write(ChannelHandlerContext context, List<Chunk> chunks, int from, int to, boolean gathers) {
         if (gathers) {
-            context.write(new GatheredRegion(chunks.subList(from, to), context.alloc()), context.voidPromise());
+            var some = to - from == chunks.size() ? chunks : chunks.subList(from, to);
+            context.write(new GatheredRegion(some, context.alloc()), context.voidPromise());
             return;
         }
         for (int i = from; i < to; i++) {

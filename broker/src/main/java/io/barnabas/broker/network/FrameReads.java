@@ -19,16 +19,24 @@ public final class FrameReads implements RecvByteBufAllocator {
     /** Netty's default for sockets. It must be set here, because an allocator that is set explicitly gets 1. */
     private static final int READS_A_TURN = 16;
 
-    private final RecvByteBufAllocator others = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(READS_A_TURN);
+    /** The largest size that a thread keeps for itself, so all its connections use the same memory in turn. */
+    private static final int ROOMY_BYTES = 32 << 10;
+
+    private final RecvByteBufAllocator others;
     private final Supplier<ByteBuf> targets;
     private final BooleanSupplier readsLittle;
     private final boolean endsWithFrame;
 
     public FrameReads(FrameDecoder frames) {
-        this(frames::target, frames::readsLittle, false);
+        this(new AdaptiveRecvByteBufAllocator(), frames::target, frames::readsLittle, false);
     }
 
-    private FrameReads(Supplier<ByteBuf> targets, BooleanSupplier readsLittle, boolean endsWithFrame) {
+    private FrameReads(
+            AdaptiveRecvByteBufAllocator sizes,
+            Supplier<ByteBuf> targets,
+            BooleanSupplier readsLittle,
+            boolean endsWithFrame) {
+        this.others = sizes.maxMessagesPerRead(READS_A_TURN);
         this.targets = targets;
         this.readsLittle = readsLittle;
         this.endsWithFrame = endsWithFrame;
@@ -39,12 +47,20 @@ public final class FrameReads implements RecvByteBufAllocator {
      * then ends the turn, because the next one would find nothing. If there is more, the next turn reads it.
      */
     public static FrameReads ofResponses(FrameDecoder frames) {
-        return new FrameReads(frames::target, frames::readsLittle, true);
+        return new FrameReads(roomy(), frames::target, frames::readsLittle, true);
     }
 
     /** For a connection with TLS, whose bytes must be decrypted before they go into a frame. */
-    static FrameReads ofCiphertext(BooleanSupplier readsLittle) {
-        return new FrameReads(() -> null, readsLittle, false);
+    public static FrameReads ofCiphertext(BooleanSupplier readsLittle) {
+        return new FrameReads(roomy(), () -> null, readsLittle, false);
+    }
+
+    /**
+     * Sizes that do not shrink after small messages, because a full buffer costs another read. Not for requests without
+     * TLS: each of the hundreds that a connection may have in progress keeps the buffer in which it arrived.
+     */
+    private static AdaptiveRecvByteBufAllocator roomy() {
+        return new AdaptiveRecvByteBufAllocator(ROOMY_BYTES, ROOMY_BYTES, 2 * ROOMY_BYTES);
     }
 
     @Override

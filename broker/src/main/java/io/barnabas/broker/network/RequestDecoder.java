@@ -22,6 +22,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
  */
 public final class RequestDecoder extends ChannelInboundHandlerAdapter {
     private static final int KEY_AND_VERSION_BYTES = 2 * Short.BYTES;
+    /** A client id may have 32 KiB, which an idle connection must not keep. */
+    private static final int MAX_KEPT_ID_CHARS = 256;
     /**
      * The most heap that one message may take. Even if every thread handles such a request, whose response may be
      * several times larger, most of the heap remains free.
@@ -33,6 +35,7 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
     private final Connection connection;
     private final ConnectionAdmission admission;
     private final ClosingLog closings;
+    private String lastClientId = "";
 
     RequestDecoder(
             HandlerRegistry registry, Connection connection, ConnectionAdmission admission, ClosingLog closings) {
@@ -90,7 +93,8 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
             throw new MalformedMessageException("it asked for " + api + " version " + version
                     + "; this broker answers versions " + handler.lowestVersion() + " to " + handler.highestVersion());
         }
-        var reader = new WireReader(buffer, MAX_HEAP_BYTES);
+        var reader = WireReader.consuming(buffer, MAX_HEAP_BYTES);
+        reader.expect(lastClientId);
         RequestHeader header;
         try {
             header = RequestHeader.read(reader, api.requestHeaderVersion(version));
@@ -99,6 +103,7 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
                     "the header of a " + api + " v" + version + " request is malformed: " + e.getMessage());
         }
         var clientId = header.clientId() == null ? "" : header.clientId();
+        lastClientId = clientId.length() <= MAX_KEPT_ID_CHARS ? clientId : "";
         var context = new RequestContext(connection, api, version, header.correlationId(), clientId);
         var declaration = registry.declaration(api);
         if (supported) {

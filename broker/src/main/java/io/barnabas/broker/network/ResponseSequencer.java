@@ -48,6 +48,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private final RequestQueue requests;
     private final Connection connection;
     private final Runnable whenEvicted = this::evict;
+    private final Runnable flush = this::flush;
     private final ClosingLog closings;
     private final LongSupplier nanoTime;
     private final QuotaManager quotas;
@@ -70,6 +71,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
     private boolean hasGap;
 
     private boolean flushPosted;
+    private int lastCopiedBytes;
 
     ResponseSequencer(
             FailureLog failures,
@@ -252,7 +254,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             settle(exchange);
         } else {
             if (failure == null && exchange.leavesConnectionThread()) {
-                exchange.encode();
+                exchange.encode(0);
             }
             context.executor().execute(() -> settle(exchange));
         }
@@ -301,7 +303,7 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
         }
         if (wrote && !flushPosted) {
             flushPosted = true;
-            context.executor().execute(this::flush);
+            context.executor().execute(flush);
         }
         resume();
     }
@@ -335,12 +337,13 @@ final class ResponseSequencer extends ChannelInboundHandlerAdapter {
             long beganNs = nanoTime.getAsLong();
             exchange.dequeued(beganNs);
             if (exchange.response != null) {
-                exchange.encode();
+                exchange.encode(lastCopiedBytes);
                 if (exchange.failure != null) {
                     fail(exchange, exchange.failure);
                     context.close();
                     return false;
                 }
+                lastCopiedBytes = exchange.encoded.copiedBytes();
                 unsent.queued(FrameEncoder.write(context, exchange.encoded));
                 traffic.sent(exchange.encoded.sizeBytes());
             }

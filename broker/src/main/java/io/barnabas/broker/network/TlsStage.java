@@ -31,6 +31,7 @@ final class TlsStage extends ChannelDuplexHandler {
     private static final byte[] HANDSHAKE_FAILURE = {21, 3, 3, 0, 2, 2, 40};
 
     private final Connection connection;
+    private final FrameDecoder frames;
     private final ListenerTls tls;
     private final ClosingLog closings;
     private final Executor handshakeThreads;
@@ -43,8 +44,14 @@ final class TlsStage extends ChannelDuplexHandler {
     private boolean paused;
     private boolean hasAnswered;
 
-    private TlsStage(Connection connection, ListenerTls tls, ClosingLog closings, Executor handshakeThreads) {
+    private TlsStage(
+            Connection connection,
+            FrameDecoder frames,
+            ListenerTls tls,
+            ClosingLog closings,
+            Executor handshakeThreads) {
         this.connection = connection;
+        this.frames = frames;
         this.tls = tls;
         this.closings = closings;
         this.handshakeThreads = handshakeThreads;
@@ -56,10 +63,16 @@ final class TlsStage extends ChannelDuplexHandler {
      * @param handshakeThreads run the signatures and the checks of certificates
      */
     static boolean addTo(
-            Channel channel, Connection connection, NodeTls tls, ConnectionLimits limits, Executor handshakeThreads) {
+            Channel channel,
+            Connection connection,
+            FrameDecoder frames,
+            NodeTls tls,
+            ConnectionLimits limits,
+            Executor handshakeThreads) {
         var ofListener = tls.ofListener(connection.listenerName());
         if (ofListener != null) {
-            channel.pipeline().addLast(new TlsStage(connection, ofListener, limits.closings(), handshakeThreads));
+            channel.pipeline()
+                    .addLast(new TlsStage(connection, frames, ofListener, limits.closings(), handshakeThreads));
         }
         return ofListener != null;
     }
@@ -70,9 +83,9 @@ final class TlsStage extends ChannelDuplexHandler {
         context.channel().config().setRecvByteBufAllocator(FrameReads.ofCiphertext(this::readsLittle));
     }
 
+    /** A handshake may keep its buffer while it waits for a thread. */
     private boolean readsLittle() {
-        var frames = context.pipeline().get(FrameDecoder.class);
-        return frames != null && frames.readsLittle();
+        return ssl == null || !ssl.handshakeFuture().isSuccess() || frames.readsLittle();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.barnabas.protocol.wire;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 import io.barnabas.protocol.Uuid;
@@ -23,6 +24,7 @@ public final class WireReader {
     private final long maxHeapBytes;
     private long heapBytes;
     private boolean gaveViews;
+    private String expected = "";
 
     /** Reads from a view of the buffer; the buffer's own position stays. */
     public WireReader(ByteBuffer buffer) {
@@ -36,8 +38,22 @@ public final class WireReader {
      * @param maxHeapBytes approximate limit for the heap size of the decoded message
      */
     public WireReader(ByteBuffer buffer, long maxHeapBytes) {
-        this.buffer = buffer.slice();
+        this(maxHeapBytes, buffer.slice());
+    }
+
+    private WireReader(long maxHeapBytes, ByteBuffer buffer) {
+        this.buffer = buffer;
         this.maxHeapBytes = maxHeapBytes;
+    }
+
+    /** Like {@link #WireReader(ByteBuffer, long)}, but moves the buffer's own position, which saves the view. */
+    public static WireReader consuming(ByteBuffer buffer, long maxHeapBytes) {
+        return new WireReader(maxHeapBytes, buffer.order(ByteOrder.BIG_ENDIAN));
+    }
+
+    /** Names a string that the message probably has. If it is ASCII, it is returned in place of a copy. */
+    public void expect(String text) {
+        expected = text;
     }
 
     public int remaining() {
@@ -130,6 +146,13 @@ public final class WireReader {
         }
         need(length);
         charge(length + OBJECT_BYTES);
+        if (length == 0) {
+            return "";
+        }
+        if (length == expected.length() && isNext(expected)) {
+            buffer.position(buffer.position() + length);
+            return expected;
+        }
         if (buffer.hasArray()) {
             var text = new String(
                     buffer.array(), buffer.arrayOffset() + buffer.position(), length, StandardCharsets.UTF_8);
@@ -139,6 +162,16 @@ public final class WireReader {
         var bytes = new byte[length];
         buffer.get(bytes);
         return writable(new String(bytes, StandardCharsets.UTF_8), length);
+    }
+
+    /** A byte beyond ASCII is negative, and so equals no character. */
+    private boolean isNext(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (buffer.get(buffer.position() + i) != text.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** A byte that is not UTF-8 becomes a character of three bytes, so a string may not fit into a record any more. */
@@ -182,7 +215,10 @@ public final class WireReader {
 
     public RecordBytes nullableRecords(boolean compact) {
         int length = payloadLength(compact);
-        return length < 0 ? null : RecordBytes.of(slice(length));
+        if (length <= 0) {
+            return length < 0 ? null : RecordBytes.EMPTY;
+        }
+        return RecordBytes.of(slice(length));
     }
 
     /** Returns the next bytes as a view, not a copy. */

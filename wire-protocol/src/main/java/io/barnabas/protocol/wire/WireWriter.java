@@ -21,13 +21,16 @@ public final class WireWriter {
     private static final int DEFAULT_CAPACITY_BYTES = 256;
     /** Records up to this size are copied, because that costs less than to send one more chunk. */
     private static final int SMALL_RECORDS_BYTES = 512;
+    /** Enough for the records of three partitions, and what lies around them. */
+    private static final int FIRST_CHUNKS = 7;
     /** Below half of G1's smallest region. A larger array needs adjacent free regions, which a full heap may lack. */
     static final int PIECE_BYTES = 256 << 10;
 
     private final int maxBytes;
     private final boolean divides;
-    private final List<Chunk> sealed = new ArrayList<>(0);
+    private final ArrayList<Chunk> sealed = new ArrayList<>(0);
     private int sealedBytes;
+    private int uncopiedBytes;
     private byte[] memory;
     /** Start of the bytes that are not yet part of a chunk. */
     private int start;
@@ -64,6 +67,11 @@ public final class WireWriter {
 
     public int sizeBytes() {
         return sealedBytes + position - start;
+    }
+
+    /** The size without the records that became chunks of their own: the capacity that would have been enough. */
+    public int copiedBytes() {
+        return sizeBytes() - uncopiedBytes;
     }
 
     public void bool(boolean value) {
@@ -192,14 +200,18 @@ public final class WireWriter {
 
     /** Writes only the content, without its length. */
     public void records(RecordBytes value) {
-        for (var chunk : value.chunks()) {
+        var chunks = value.chunks();
+        for (int i = 0; i < chunks.size(); i++) {
+            var chunk = chunks.get(i);
             if (chunk instanceof Chunk.Bytes bytes && bytes.sizeBytes() <= SMALL_RECORDS_BYTES) {
                 copy(bytes.buffer());
             } else {
+                sealed.ensureCapacity(FIRST_CHUNKS);
                 seal();
                 bytesOfPieces = 0;
                 sealed.add(chunk);
                 sealedBytes = Math.addExact(sealedBytes, chunk.sizeBytes());
+                uncopiedBytes += chunk.sizeBytes();
             }
         }
     }

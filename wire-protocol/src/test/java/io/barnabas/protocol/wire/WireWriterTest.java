@@ -21,6 +21,7 @@ class WireWriterTest {
         writer.records(RecordBytes.of(large), true);
         writer.int16((short) 9);
         assertEquals(4 + 2 + 5_000 + 2, writer.sizeBytes());
+        assertEquals(4 + 2 + 2, writer.copiedBytes());
         var chunks = writer.chunks();
         assertEquals(3, chunks.size());
         assertSame(large, ((Chunk.Bytes) chunks.get(1)).buffer());

@@ -43,7 +43,7 @@ final class PeerCall {
 
     /** @throws MalformedMessageException if the bytes are not the response to this request */
     ApiMessage decode(ByteBuffer bytes) {
-        var reader = new WireReader(bytes, RequestDecoder.MAX_HEAP_BYTES);
+        var reader = WireReader.consuming(bytes, RequestDecoder.MAX_HEAP_BYTES);
         var header = ResponseHeader.read(reader, api.responseHeaderVersion(version));
         if (header.correlationId() != correlationId) {
             throw new MalformedMessageException(

@@ -85,6 +85,7 @@ final class PeerConnection {
     private HostPort address;
     private int correlationId;
     private long sentBytes;
+    private int lastCopiedBytes;
     private int failedAttempts;
     private int unansweredLinks;
     /** The reasons why the node cannot be reached. Each is logged only once, until the node can be reached again. */
@@ -179,8 +180,9 @@ final class PeerConnection {
         call.version = version;
         call.correlationId = correlationId++ & Integer.MAX_VALUE;
         try {
-            var encoded =
-                    FrameEncoder.request(call.api, version, call.correlationId, settings.clientId(), call.request);
+            var encoded = FrameEncoder.request(
+                    call.api, version, call.correlationId, settings.clientId(), call.request, lastCopiedBytes);
+            lastCopiedBytes = encoded.copiedBytes();
             call.sizeBytes = encoded.sizeBytes();
             FrameEncoder.write(link.context, encoded);
         } catch (RuntimeException e) {
@@ -241,10 +243,9 @@ final class PeerConnection {
         // The records of a source wait for replication like those of producers, so they must not hold its memory.
         var memory = settings.security().isClient() ? limits.memory() : limits.peerMemory();
         var frames = new FrameDecoder(settings.maxResponseBytes(), memory, () -> true, next);
-        if (!settings.security().protocol().usesTls()) {
-            // Under TLS, this would put encrypted bytes into the frames.
-            channel.config().setRecvByteBufAllocator(FrameReads.ofResponses(frames));
-        }
+        boolean encrypts = settings.security().protocol().usesTls();
+        var reads = encrypts ? FrameReads.ofCiphertext(() -> false) : FrameReads.ofResponses(frames);
+        channel.config().setRecvByteBufAllocator(reads);
         channel.pipeline().addLast(new IdleCloser(settings.maxIdleMs(), limits.nanoTime()), frames, next);
     }
 
@@ -389,6 +390,7 @@ final class PeerConnection {
     private final class Link extends ChannelInboundHandlerAdapter implements FrameDecoder.Closings {
         private ChannelHandlerContext context;
         private final Map<ApiKey, Short> versions = new EnumMap<>(ApiKey.class);
+        private final Runnable flush = this::flush;
         private ConnectionHandshake handshake;
         /** The login that renews the session; null while none is under way. */
         private PeerHandshake login;
@@ -442,11 +444,13 @@ final class PeerConnection {
         private void flushSoon() {
             if (!flushPosted) {
                 flushPosted = true;
-                loop.execute(() -> {
-                    flushPosted = false;
-                    context.flush();
-                });
+                loop.execute(flush);
             }
+        }
+
+        private void flush() {
+            flushPosted = false;
+            context.flush();
         }
 
         @Override

@@ -120,7 +120,8 @@ final class PeerHandshake extends ChannelInboundHandlerAdapter {
         awaitsResponse = true;
         FrameEncoder.write(
                 context,
-                FrameEncoder.request(step.api(), step.version(), CORRELATION_ID, settings.clientId(), step.request()));
+                FrameEncoder.request(
+                        step.api(), step.version(), CORRELATION_ID, settings.clientId(), step.request(), 0));
         context.flush();
     }
 

@@ -1,10 +1,12 @@
 package io.barnabas.broker.network.socket;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
 
 import io.barnabas.protocol.wire.Chunk;
+import io.barnabas.protocol.wire.FileSource;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultMessageSizeEstimator;
@@ -93,19 +95,37 @@ public final class GatheredRegion extends AbstractReferenceCounted implements Fi
         }
     }
 
+    /** Appends as many of the next bytes as fit into a piece, for a connection with TLS. They then count as sent. */
+    void moveTo(ByteBuf piece) throws IOException {
+        int before = piece.writerIndex();
+        fill(piece);
+        advance(piece.writerIndex() - before);
+    }
+
     private void fill(ByteBuf piece) throws IOException {
         int skipped = sentOfNext;
-        for (int i = next; piece.isWritable(); i++) {
+        for (int i = next; i < chunks.size() && piece.isWritable(); i++) {
             var chunk = chunks.get(i);
             int bytes = Math.min(chunk.sizeBytes() - skipped, piece.writableBytes());
             if (chunk instanceof Chunk.FileRange range) {
-                LeasedRegion.copy(range.source(), range.position() + skipped, bytes, piece);
+                copy(range.source(), range.position() + skipped, bytes, piece);
             } else if (chunk instanceof Chunk.Bytes held) {
                 var free = piece.internalNioBuffer(piece.writerIndex(), bytes);
                 free.put(free.position(), held.buffer(), held.buffer().position() + skipped, bytes);
                 piece.writerIndex(piece.writerIndex() + bytes);
             }
             skipped = 0;
+        }
+    }
+
+    private static void copy(FileSource source, long position, int bytes, ByteBuf target) throws IOException {
+        for (int copied = 0; copied < bytes; ) {
+            int read = source.read(target.internalNioBuffer(target.writerIndex(), bytes - copied), position + copied);
+            if (read < 0) {
+                throw new EOFException("The log file was truncated while it was sent");
+            }
+            target.writerIndex(target.writerIndex() + read);
+            copied += read;
         }
     }
 

@@ -22,9 +22,9 @@ public final class TcpCork extends ChannelOutboundHandlerAdapter {
     private int pieces;
     private boolean hasFile;
 
-    /** Does nothing where the socket lacks the option. Under TLS, no file gets as far as this handler. */
+    /** Does nothing where the socket lacks the option, or under TLS, where no file would get as far as this handler. */
     public static void addTo(Channel channel) {
-        if (channel instanceof EpollSocketChannel) {
+        if (channel instanceof EpollSocketChannel && !TlsWrites.isOf(channel)) {
             channel.pipeline().addFirst(new TcpCork());
         }
     }

@@ -7,6 +7,8 @@ import java.util.List;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -27,12 +29,13 @@ public final class TlsWrites extends ChannelOutboundHandlerAdapter {
     private static final AttributeKey<Boolean> ENCRYPTS = AttributeKey.valueOf(TlsWrites.class, "encrypts");
 
     private final Runnable closeSocket;
+    private final ChannelFutureListener whenWritten = this::written;
+    /** The promises of the messages that end in the piece that is being sent. */
+    private final List<ChannelPromise> completed = new ArrayList<>(0);
+
     private ChannelHandlerContext context;
     private PendingWriteQueue queue;
     private long queuedBytes;
-    /** How much of the first message in the queue was copied. */
-    private long offset;
-
     private boolean sending;
     /** After a gap, the rest of the stream would make no sense. */
     private boolean dropped;
@@ -61,12 +64,14 @@ public final class TlsWrites extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        queuedBytes += sizeOf(message);
+        queuedBytes += bytesLeftOf(message);
         queue.add(message, promise);
     }
 
-    private static long sizeOf(Object message) {
-        return message instanceof LeasedRegion region ? region.count() : ((ByteBuf) message).readableBytes();
+    private static long bytesLeftOf(Object message) {
+        return message instanceof GatheredRegion region
+                ? region.count() - region.transferred()
+                : ((ByteBuf) message).readableBytes();
     }
 
     @Override
@@ -81,44 +86,42 @@ public final class TlsWrites extends ChannelOutboundHandlerAdapter {
         if (!sending) {
             return;
         }
-        var completed = new ArrayList<ChannelPromise>(0);
         // The listener comes first, so that the channel's own loop sends piece after piece, and takes turns with
         // others.
-        var written = context.newPromise().addListener(outcome -> {
-            if (outcome.isSuccess()) {
-                completed.forEach(ChannelPromise::trySuccess);
-                sendNext();
-            } else {
-                completed.forEach(promise -> promise.tryFailure(outcome.cause()));
-                fail(outcome.cause());
-            }
-        });
+        var written = context.newPromise().addListener(whenWritten);
         try {
-            context.writeAndFlush(nextPiece(completed), written);
+            context.writeAndFlush(nextPiece(), written);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             written.tryFailure(e);
         }
     }
 
-    /** @param completed gets the promises of the messages that end in this piece */
-    private ByteBuf nextPiece(List<ChannelPromise> completed) throws IOException {
+    private void written(ChannelFuture outcome) {
+        if (outcome.isSuccess()) {
+            completed.forEach(ChannelPromise::trySuccess);
+            completed.clear();
+            sendNext();
+        } else {
+            completed.forEach(promise -> promise.tryFailure(outcome.cause()));
+            fail(outcome.cause());
+        }
+    }
+
+    private ByteBuf nextPiece() throws IOException {
         int sizeBytes = (int) Math.min(queuedBytes, PIECE_BYTES);
         var piece = context.alloc().directBuffer(sizeBytes, sizeBytes);
         try {
             for (var message = queue.current(); message != null; message = queue.current()) {
-                int bytes = (int) Math.min(sizeOf(message) - offset, piece.maxWritableBytes());
-                copy(message, bytes, piece);
-                queuedBytes -= bytes;
-                offset += bytes;
-                if (offset < sizeOf(message)) {
+                move(message, piece);
+                if (bytesLeftOf(message) > 0) {
                     break;
                 }
-                offset = 0;
                 var promise = queue.remove();
                 if (!promise.isVoid()) {
                     completed.add(promise);
                 }
             }
+            queuedBytes -= piece.readableBytes();
             return piece;
         } catch (IOException | RuntimeException e) {
             piece.release();
@@ -126,12 +129,12 @@ public final class TlsWrites extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    private void copy(Object message, int bytes, ByteBuf piece) throws IOException {
-        if (message instanceof LeasedRegion region) {
-            region.copyTo(piece, offset, bytes);
+    private static void move(Object message, ByteBuf piece) throws IOException {
+        if (message instanceof GatheredRegion region) {
+            region.moveTo(piece);
         } else {
             var buffer = (ByteBuf) message;
-            piece.writeBytes(buffer, buffer.readerIndex() + (int) offset, bytes);
+            piece.writeBytes(buffer, Math.min(buffer.readableBytes(), piece.writableBytes()));
         }
     }
 

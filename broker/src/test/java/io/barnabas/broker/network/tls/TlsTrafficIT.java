@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -169,6 +170,27 @@ class TlsTrafficIT {
             server.fetches = () -> wholeFile(200);
             client.send(new FetchRequest());
             assertTrue(client.socket.getInputStream().read() >= 0);
+        }
+    }
+
+    @Test
+    void theNextRequestWaitsWhileAResponseInMemoryIsUnread() throws Exception {
+        var begun = new AtomicInteger();
+        try (var server = new TlsServer(settings);
+                var client = new TlsClient(server.port, settings)) {
+            server.fetches = () -> {
+                begun.incrementAndGet();
+                return response(Collections.nCopies(40, new Chunk.Bytes(ByteBuffer.wrap(content))));
+            };
+            byte[] fetch = TlsClient.frame(new FetchRequest());
+            client.socket
+                    .getOutputStream()
+                    .write(ByteBuffer.allocate(2 * fetch.length)
+                            .put(fetch)
+                            .put(fetch)
+                            .array());
+            assertTrue(client.socket.getInputStream().read() >= 0);
+            assertEquals(1, begun.get());
         }
     }
 
