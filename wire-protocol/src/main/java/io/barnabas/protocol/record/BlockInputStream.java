@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 
 /** A stream that is decompressed block by block into one array. */
 abstract class BlockInputStream extends InputStream {
+    static final ByteBuffer NO_BLOCK = ByteBuffer.allocate(0);
+
     /** The unread rest of the current block. */
-    private ByteBuffer block = ByteBuffer.allocate(0);
+    private ByteBuffer block = NO_BLOCK;
 
     private boolean ended;
 

@@ -91,11 +91,18 @@ public enum Compression {
                 case GZIP -> new GZIPInputStream(new BufferInputStream(in), GZIP_BUFFER_BYTES);
                 case SNAPPY -> new SnappyBlocks(in);
                 case LZ4 -> new Lz4Frames(in);
-                case ZSTD -> new ZstdInputStreamNoFinalizer(new BufferInputStream(in), RecyclingBufferPool.INSTANCE);
+                case ZSTD -> decompressZstd(in);
             };
         } catch (LinkageError e) {
             throw missing(e);
         }
+    }
+
+    private static InputStream decompressZstd(ByteBuffer in) throws IOException {
+        var small = SmallZstdFrame.decompress(in);
+        return small != null
+                ? small
+                : new ZstdInputStreamNoFinalizer(new BufferInputStream(in), RecyclingBufferPool.INSTANCE);
     }
 
     private LinkageError missing(LinkageError cause) {

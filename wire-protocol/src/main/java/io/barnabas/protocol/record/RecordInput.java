@@ -25,7 +25,7 @@ final class RecordInput implements AutoCloseable {
             window = records;
             return;
         }
-        window = ByteBuffer.allocate(0);
+        window = BlockInputStream.NO_BLOCK;
         try {
             var content = compression.decompress(records);
             stream = content instanceof BlockInputStream blocks ? blocks : new StreamBlocks(content);
