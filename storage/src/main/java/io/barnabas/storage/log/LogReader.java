@@ -22,13 +22,25 @@ final class LogReader {
 
     static ReadResult read(LogView view, long offset, int maxBytes, ReadIsolation isolation, boolean atLeastOneBatch)
             throws IOException {
+        return read(view, offset, maxBytes, isolation, atLeastOneBatch, false);
+    }
+
+    /** @param forResponse whether to pass the lease to a response. If that is refused, the source is the file itself */
+    private static ReadResult read(
+            LogView view,
+            long offset,
+            int maxBytes,
+            ReadIsolation isolation,
+            boolean atLeastOneBatch,
+            boolean forResponse)
+            throws IOException {
         if (offset < view.logStartOffset() || offset > view.logEndOffset()) {
             return new ReadResult(ErrorCode.OFFSET_OUT_OF_RANGE, RecordBytes.EMPTY, null, view);
         }
         long limit = view.limit(isolation);
         // Without room for a batch, no file is opened. A Fetch request may name thousands of partitions.
         if (offset >= limit || maxBytes <= 0 && !atLeastOneBatch) {
-            return empty(view, isolation);
+            return view.emptyRead(isolation);
         }
         int index = view.segmentOf(offset);
         var first = find(view, index, offset);
@@ -36,14 +48,14 @@ final class LogReader {
             first = find(view, index, offset);
         }
         if (first == null) {
-            return empty(view, isolation);
+            return view.emptyRead(isolation);
         }
         int end = endPosition(view, index, limit);
         int available = end - first.position();
         int sizeBytes = Math.min(maxBytes, available);
         if (sizeBytes < first.sizeBytes()) {
             if (!atLeastOneBatch || available < first.sizeBytes()) {
-                return empty(view, isolation);
+                return view.emptyRead(isolation);
             }
             sizeBytes = first.sizeBytes();
         } else if (sizeBytes < available) {
@@ -57,7 +69,8 @@ final class LogReader {
                 ? aborted(view, index, offset, first.position() + sizeBytes)
                 : null;
         segment.log().acquire();
-        var range = new Chunk.FileRange(segment.log(), first.position(), sizeBytes);
+        var lease = forResponse ? segment.log().passToResponse() : null;
+        var range = new Chunk.FileRange(lease != null ? lease : segment.log(), first.position(), sizeBytes);
         return new ReadResult(ErrorCode.NONE, RecordBytes.of(List.of(range)), aborted, view);
     }
 
@@ -70,14 +83,14 @@ final class LogReader {
             ReadIsolation isolation,
             boolean atLeastOneBatch)
             throws IOException {
-        var read = read(view, offset, maxBytes, isolation, atLeastOneBatch);
+        var read = read(view, offset, maxBytes, isolation, atLeastOneBatch, true);
         if (read.records().sizeBytes() == 0) {
             return read;
         }
         var range = (Chunk.FileRange) read.records().chunks().get(0);
-        var lease = ((LeasedFile) range.source()).passToResponse();
-        if (lease != null) {
-            return with(read, RecordBytes.of(List.of(new Chunk.FileRange(lease, range.position(), range.sizeBytes()))));
+        boolean wasRefused = range.source() instanceof LeasedFile;
+        if (!wasRefused) {
+            return read;
         }
         if (range.sizeBytes() > maxCopiedBytes) {
             range.source().release();
@@ -89,11 +102,7 @@ final class LogReader {
         }
         var copy = ByteBuffer.allocate(sizeBytes);
         read.copyTo(copy);
-        return with(read, RecordBytes.of(copy.flip()));
-    }
-
-    private static ReadResult with(ReadResult read, RecordBytes records) {
-        return new ReadResult(read.error(), records, read.abortedTransactions(), read.view());
+        return new ReadResult(read.error(), RecordBytes.of(copy.flip()), read.abortedTransactions(), view);
     }
 
     /**
@@ -110,11 +119,6 @@ final class LogReader {
             }
         }
         return true;
-    }
-
-    private static ReadResult empty(LogView view, ReadIsolation isolation) {
-        return new ReadResult(
-                ErrorCode.NONE, RecordBytes.EMPTY, isolation == ReadIsolation.COMMITTED ? List.of() : null, view);
     }
 
     private static BatchTail.Place find(LogView view, int index, long offset) throws IOException {

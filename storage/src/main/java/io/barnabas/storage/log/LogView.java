@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
+import io.barnabas.protocol.ErrorCode;
+import io.barnabas.protocol.wire.RecordBytes;
 import io.barnabas.storage.retention.SegmentFacts;
 import io.barnabas.storage.segment.BatchTail;
 import io.barnabas.storage.segment.Segment;
@@ -23,6 +25,10 @@ public final class LogView {
     private final int activeSizeBytes;
     private final BatchTail tail;
     private final int tailCount;
+
+    // Created when needed. They are immutable, so threads may race for them.
+    private ReadResult emptyRead;
+    private ReadResult emptyCommittedRead;
 
     LogView(
             long logStartOffset,
@@ -97,6 +103,21 @@ public final class LogView {
             case HIGH_WATERMARK -> highWatermark;
             case COMMITTED -> lastStableOffset;
         };
+    }
+
+    /** The result of a read that finds no records, as it does for most partitions of a Fetch request. */
+    ReadResult emptyRead(ReadIsolation isolation) {
+        boolean committed = isolation == ReadIsolation.COMMITTED;
+        var read = committed ? emptyCommittedRead : emptyRead;
+        if (read == null) {
+            read = new ReadResult(ErrorCode.NONE, RecordBytes.EMPTY, committed ? List.of() : null, this);
+            if (committed) {
+                emptyCommittedRead = read;
+            } else {
+                emptyRead = read;
+            }
+        }
+        return read;
     }
 
     /** Whether no segment was added, truncated or deleted between two views. */

@@ -293,8 +293,18 @@ public final class PartitionLog {
     public ReadResult readForResponse(
             long offset, int maxBytes, int maxCopiedBytes, ReadIsolation isolation, boolean atLeastOneBatch)
             throws StorageException {
-        return fromView(
-                now -> LogReader.readForResponse(now, offset, maxBytes, maxCopiedBytes, isolation, atLeastOneBatch));
+        // As fromView, whose lambda would be allocated for each partition of each Fetch request.
+        directory().ensureOnline();
+        while (true) {
+            var now = state.view;
+            try {
+                return LogReader.readForResponse(now, offset, maxBytes, maxCopiedBytes, isolation, atLeastOneBatch);
+            } catch (IOException e) {
+                throwUnlessOutdated(now, e);
+            } catch (CorruptRecordsException e) {
+                throwUnlessOutdated(now, e);
+            }
+        }
     }
 
     /**
@@ -346,20 +356,28 @@ public final class PartitionLog {
             try {
                 return reader.read(now);
             } catch (IOException e) {
-                if (state.gone) {
-                    throw state.takenOut(e);
-                }
-                if (!state.cutting && now.sameFiles(state.view)) {
-                    throw directory().failUnlessOutOfDescriptors("Cannot read " + partition(), e);
-                }
-                Thread.yield();
+                throwUnlessOutdated(now, e);
             } catch (CorruptRecordsException e) {
-                if (!state.cutting && now.sameFiles(state.view)) {
-                    throw e;
-                }
-                Thread.yield();
+                throwUnlessOutdated(now, e);
             }
         }
+    }
+
+    private void throwUnlessOutdated(LogView read, IOException failure) throws StorageException {
+        if (state.gone) {
+            throw state.takenOut(failure);
+        }
+        if (!state.cutting && read.sameFiles(state.view)) {
+            throw directory().failUnlessOutOfDescriptors("Cannot read " + partition(), failure);
+        }
+        Thread.yield();
+    }
+
+    private void throwUnlessOutdated(LogView read, CorruptRecordsException failure) {
+        if (!state.cutting && read.sameFiles(state.view)) {
+            throw failure;
+        }
+        Thread.yield();
     }
 
     /**
