@@ -554,7 +554,7 @@ final class ReplicatedPartition implements AutoCloseable {
                 try {
                     var part = bytes.slice(bytes.position(), range.sizeBytes());
                     while (part.hasRemaining()) {
-                        range.source().channel().read(part, range.position() + part.position());
+                        range.source().read(part, range.position() + part.position());
                     }
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);

@@ -2,6 +2,7 @@ package io.barnabas.storage.file;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +33,9 @@ public final class LeasedFile implements FileSource {
     private final AtomicInteger responses = new AtomicInteger();
 
     private boolean heldBySet;
+
+    /** Null until {@link #read} is called, and again whenever bytes of the file are about to become invalid. */
+    private volatile RecordCache.CachedFile cached;
 
     LeasedFile(OpenFiles set, Path directory, String name) {
         this.set = set;
@@ -97,6 +101,52 @@ public final class LeasedFile implements FileSource {
         return channel;
     }
 
+    /**
+     * Takes recently appended bytes from memory. Preconditions: the caller holds a lease, and from now on only {@link
+     * #append} and {@link #truncate} change the file.
+     */
+    @Override
+    public int read(ByteBuffer target, long position) throws IOException {
+        var recent = cached;
+        if (recent == null) {
+            // If two readers race, the loser's bytes are only forgotten.
+            recent = set.cache().newFile();
+            cached = recent;
+        }
+        int bytes = recent.read(target, position);
+        return bytes > 0 ? bytes : channel.read(target, position);
+    }
+
+    /** Writes all that remains of the first buffers at the end of the file, which is created if it is absent. */
+    public void append(long end, ByteBuffer[] buffers, int count) throws IOException {
+        var open = acquireOrCreate();
+        try {
+            var recent = cached;
+            if (recent != null) {
+                // This comes first, because the write consumes the buffers.
+                recent.append(end, buffers, count);
+            }
+            PositionalWrites.write(open, end, buffers, count);
+        } catch (IOException | RuntimeException | Error e) {
+            cached = null;
+            throw e;
+        } finally {
+            release();
+        }
+    }
+
+    /** Truncates the file, durably. For the writer. */
+    public void truncate(long sizeBytes) throws IOException {
+        cached = null;
+        var open = acquire();
+        try {
+            open.truncate(sizeBytes);
+            Disk.force(open);
+        } finally {
+            release();
+        }
+    }
+
     @Override
     public void release() {
         if (holds.decrementAndGet() == 0) {
@@ -127,6 +177,11 @@ public final class LeasedFile implements FileSource {
         @Override
         public FileChannel channel() {
             return channel;
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            return LeasedFile.this.read(target, position);
         }
 
         @Override

@@ -20,6 +20,7 @@ public final class OpenFiles {
 
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger inResponses = new AtomicInteger();
+    private final RecordCache cache = new RecordCache();
 
     /**
      * @param limit files to keep open at most when none is under lease, at least 1
@@ -48,6 +49,10 @@ public final class OpenFiles {
      */
     public Disk disk() {
         return disk;
+    }
+
+    RecordCache cache() {
+        return cache;
     }
 
     private void closeUnused() {

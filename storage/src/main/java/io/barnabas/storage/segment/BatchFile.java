@@ -5,9 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 
 import io.barnabas.protocol.record.CorruptRecordsException;
-import io.barnabas.storage.file.Disk;
 import io.barnabas.storage.file.LeasedFile;
-import io.barnabas.storage.file.PositionalWrites;
 import io.barnabas.storage.index.TimeIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,12 +46,7 @@ final class BatchFile {
 
     /** Writes buffers at the end with few system calls. Only the log's owner may call this. */
     void write(ByteBuffer[] buffers, int count, int totalBytes) throws IOException {
-        var channel = file.acquireOrCreate();
-        try {
-            PositionalWrites.write(channel, sizeBytes, buffers, count);
-        } finally {
-            file.release();
-        }
+        file.append(sizeBytes, buffers, count);
         sizeBytes += totalBytes;
     }
 
@@ -63,13 +56,7 @@ final class BatchFile {
      */
     void cutBack() throws IOException {
         try {
-            var channel = file.acquire();
-            try {
-                channel.truncate(sizeBytes);
-                Disk.force(channel);
-            } finally {
-                file.release();
-            }
+            file.truncate(sizeBytes);
         } catch (NoSuchFileException e) {
             if (sizeBytes > 0) {
                 throw e;
@@ -82,13 +69,7 @@ final class BatchFile {
      * Only the log's owner may call this.
      */
     void truncateTo(int position) throws IOException {
-        var channel = file.acquire();
-        try {
-            channel.truncate(position);
-            Disk.force(channel);
-        } finally {
-            file.release();
-        }
+        file.truncate(position);
         sizeBytes = position;
     }
 

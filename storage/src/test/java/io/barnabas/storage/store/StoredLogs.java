@@ -23,6 +23,7 @@ import io.barnabas.storage.log.ReadResult;
 import io.barnabas.storage.move.Swaps;
 import io.barnabas.storage.producer.ProducerSettings;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 /** Opens log stores and reads their logs, for tests. */
@@ -140,6 +141,13 @@ public final class StoredLogs {
         return batch.getLong(0) + batch.getInt(23);
     }
 
+    private static ByteBuffer throughCache(Chunk.FileRange range) throws IOException {
+        var bytes = ByteBuffer.allocate(range.sizeBytes());
+        while (bytes.hasRemaining() && range.source().read(bytes, range.position() + bytes.position()) > 0) {}
+        return bytes.flip();
+    }
+
+    /** Returns what the files have, and checks that a response would get the same. */
     public static ByteBuffer bytes(ReadResult read) throws IOException {
         var bytes = ByteBuffer.allocate(read.records().sizeBytes());
         for (var chunk : read.records().chunks()) {
@@ -154,6 +162,7 @@ public final class StoredLogs {
                     position += count;
                 }
                 bytes.limit(bytes.capacity());
+                assertEquals(bytes.slice(end - range.sizeBytes(), range.sizeBytes()), throughCache(range));
                 range.source().release();
             } else if (chunk instanceof Chunk.Bytes inMemory) {
                 bytes.put(inMemory.buffer().duplicate());
