@@ -29,6 +29,21 @@ class CommonMembersTest {
     }
 
     @Test
+    void aChangedDefaultBelongsToOneMessage() {
+        var changed = new FetchResponse.PartitionData();
+        changed.divergingEpoch().epoch(3);
+        changed.abortedTransactions().add(new FetchResponse.AbortedTransaction());
+        assertTrue(changed.hasDivergingEpoch());
+        assertEquals(1, changed.abortedTransactions().size());
+
+        var other = new FetchResponse.PartitionData();
+        assertEquals(-1, other.divergingEpoch().epoch());
+        assertEquals(List.of(), other.abortedTransactions());
+        assertFalse(other.hasDivergingEpoch());
+        assertEquals(new FetchResponse.PartitionData(), other);
+    }
+
+    @Test
     void neitherSecretsNorTheirSizesAreShown() {
         byte[] secret = SECRET.getBytes(UTF_8);
         for (Object holder : List.of(

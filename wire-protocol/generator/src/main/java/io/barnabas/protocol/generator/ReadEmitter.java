@@ -5,12 +5,14 @@ final class ReadEmitter {
     private final Schemas.Struct struct;
     private final VersionRange known;
     private final VersionRange flexible;
+    private final SharedDefaults defaults;
     private final Source out;
 
-    ReadEmitter(Schemas.Struct struct, VersionRange flexible, Source out) {
+    ReadEmitter(Schemas.Struct struct, VersionRange flexible, SharedDefaults defaults, Source out) {
         this.struct = struct;
         this.known = struct.versions();
         this.flexible = flexible;
+        this.defaults = defaults;
         this.out = out;
     }
 
@@ -30,7 +32,7 @@ final class ReadEmitter {
     private void emitField(Schemas.Field field) {
         var plain = StructEmitter.plainVersions(field);
         var condition = plain.condition(known);
-        var toDefault = "this." + field.name() + " = " + Values.defaultOf(field) + ";";
+        var toDefault = "this." + field.name() + " = " + defaults.initial(field) + ";";
         switch (condition) {
             case "true" -> emitValue(field, plain, false);
             case "false" -> out.line(toDefault);
@@ -107,7 +109,8 @@ final class ReadEmitter {
         if (!nullable.equals("false")) {
             out.line("if (length < 0) {").line(target + " = null;").line("} else {");
         }
-        out.line(field.type().javaType() + " items = new ArrayList<>(length);");
+        var ifEmpty = defaults.covers(field) ? "length == 0 ? " + defaults.initial(field) + " : " : "";
+        out.line(field.type().javaType() + " items = " + ifEmpty + "new ArrayList<>(length);");
         out.line("for (int i = 0; i < length; i++) {");
         out.line("items.add("
                 + (element.kind() == FieldType.Kind.STRUCT

@@ -9,6 +9,7 @@ final class StructEmitter {
     private final Schemas.Message message;
     private final Schemas.Struct struct;
     private final Source out;
+    private final SharedDefaults defaults;
     private final VersionRange known;
     private final VersionRange flexible;
 
@@ -16,6 +17,7 @@ final class StructEmitter {
         this.message = message;
         this.struct = struct;
         this.out = out;
+        this.defaults = new SharedDefaults(message, out);
         this.known = struct.versions();
         this.flexible = message.flexible().and(known);
     }
@@ -24,8 +26,9 @@ final class StructEmitter {
         for (var field : struct.fields()) {
             out.line("private " + field.type().javaType() + " " + field.name() + ";");
         }
+        struct.fields().forEach(defaults::emitMembers);
         emitConstructor();
-        new ReadEmitter(struct, flexible, out).emit();
+        new ReadEmitter(struct, flexible, defaults, out).emit();
         emitWrite(overrides);
         struct.fields().forEach(this::emitAccessors);
         emitEquals();
@@ -37,7 +40,7 @@ final class StructEmitter {
         out.line("").line("/** Creates an instance whose fields have the defaults of the schema. */");
         out.line("public " + struct.name() + "() {");
         for (var field : struct.fields()) {
-            out.line("this." + field.name() + " = " + Values.defaultOf(field) + ";");
+            out.line("this." + field.name() + " = " + defaults.initial(field) + ";");
         }
         out.line("}");
     }
@@ -56,7 +59,7 @@ final class StructEmitter {
             var present = field.versions().condition(known);
             if (!field.ignorable() && !present.equals("true")) {
                 var absent = present.equals("false") ? "" : "!(" + present + ") && ";
-                out.line("if (" + absent + Values.isNotDefault(field) + ") {");
+                out.line("if (" + absent + defaults.isNotDefault(field) + ") {");
                 out.line("throw WireWriter.notAtVersion(\"" + struct.name() + "." + field.name() + "\", version);");
                 out.line("}");
             }
@@ -87,7 +90,9 @@ final class StructEmitter {
 
     private String carriesTag(Schemas.Field field) {
         var condition = field.tagged().and(flexible).condition(flexible);
-        return condition.equals("true") ? Values.isNotDefault(field) : condition + " && " + Values.isNotDefault(field);
+        return condition.equals("true")
+                ? defaults.isNotDefault(field)
+                : condition + " && " + defaults.isNotDefault(field);
     }
 
     private void emitWriteValue(Schemas.Field field, VersionRange range, boolean inTag) {
@@ -153,6 +158,7 @@ final class StructEmitter {
             out.line("@Override");
         }
         out.line("public " + field.type().javaType() + " " + field.name() + "() {");
+        defaults.emitUnshare(field);
         out.line("return " + field.name() + ";").line("}").line("");
         out.line("public " + struct.name() + " " + field.name() + "("
                 + field.type().javaType() + " v) {");
