@@ -80,6 +80,7 @@ class RightBrokerIT {
             cluster.awaitTopics("t");
             aFollowerNamesTheLeaderToProducers();
             aLeaderNamesTheReplicaInTheConsumersRack();
+            anIdlePartitionOfASessionIsRedirectedToo();
             consumersFollowThere();
         }
     }
@@ -122,6 +123,22 @@ class RightBrokerIT {
                 assertEquals(-1, here.preferredReadReplica(), rack);
                 assertEquals(Batches.of("v").remaining(), here.records().sizeBytes(), rack);
             }
+        }
+    }
+
+    private void anIdlePartitionOfASessionIsRedirectedToo() throws Exception {
+        try (var client = new RawClient(port(LEADER))) {
+            var request = fetch("").sessionEpoch(0);
+            request.topics().get(0).partitions().get(0).fetchOffset(1);
+            request.sessionId(client.call(request, 12, FetchResponse.class).sessionId())
+                    .topics(List.of());
+            assertEquals(
+                    List.of(),
+                    client.call(request.sessionEpoch(1), 12, FetchResponse.class)
+                            .responses());
+            var response = client.call(request.sessionEpoch(2).rackId("rack-" + FOLLOWER), 12, FetchResponse.class);
+            assertEquals(
+                    FOLLOWER, response.responses().get(0).partitions().get(0).preferredReadReplica());
         }
     }
 

@@ -93,6 +93,7 @@ public final class FollowerReplica {
         if (leaderLogStartOffset > view.logStartOffset() && leaderLogStartOffset <= view.highWatermark()) {
             try {
                 log.advanceLogStart(leaderLogStartOffset);
+                partition.waiters().changed();
             } catch (StorageException e) {
                 LOG.debug(
                         "The log start offset of {} cannot be raised and stays at {}",
@@ -154,6 +155,7 @@ public final class FollowerReplica {
             } catch (StorageException e) {
                 refusal = e.getMessage();
             } finally {
+                partition.waiters().changed();
                 done.accept(refusal);
             }
         });

@@ -172,9 +172,10 @@ final class Followers {
      */
     boolean fetched(int follower, long brokerEpoch, long offset, long logStartOffset, long leaderEndOffset) {
         long nowMs = steadyMs();
-        var now = progress.computeIfPresent(follower, (id, before) -> {
-            if (brokerEpoch < before.brokerEpoch) {
-                return before;
+        while (true) {
+            var before = progress.get(follower);
+            if (before == null || brokerEpoch < before.brokerEpoch) {
+                return false;
             }
             long caughtUpMs = before.caughtUpMs;
             if (offset >= leaderEndOffset) {
@@ -182,9 +183,11 @@ final class Followers {
             } else if (offset >= before.leaderEndOffset) {
                 caughtUpMs = Math.max(caughtUpMs, before.fetchedMs);
             }
-            return new Progress(brokerEpoch, logStartOffset, offset, leaderEndOffset, nowMs, caughtUpMs);
-        });
-        return now != null && now.brokerEpoch == brokerEpoch;
+            var now = new Progress(brokerEpoch, logStartOffset, offset, leaderEndOffset, nowMs, caughtUpMs);
+            if (progress.replace(follower, before, now)) {
+                return true;
+            }
+        }
     }
 
     /**

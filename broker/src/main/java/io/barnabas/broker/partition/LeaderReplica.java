@@ -198,24 +198,26 @@ final class LeaderReplica {
     private void commit(long offset, int writtenBytes, int committedBytes) {
         var before = partition.log().view();
         boolean advanced = partition.log().advanceHighWatermark(offset);
+        if (advanced || writtenBytes > 0) {
+            // First, so that a fetch finds all records that were acknowledged before it.
+            partition.waiters().changed();
+        }
         uncommitted.completeBelow(partition.log().view().highWatermark());
         completeDelayedAcks();
         if (advanced && partition.leadership().mode() == WriteMode.MIRRORED) {
             partition.mirroring().advanceLogStart();
         }
         int newBytes = advanced ? committedBytes : 0;
-        if (writtenBytes > 0 || newBytes > 0) {
-            partition
-                    .waiters()
-                    .advanced(
-                            followers == null ? writtenBytes : 0,
-                            newBytes,
-                            newStableBytes(newBytes, before, partition.log().view()));
+        if (writtenBytes == 0 && newBytes == 0) {
+            return;
         }
-        if (writtenBytes > 0 && followers != null) {
-            // Their fetches know of the records now, but are woken later. A follower that is woken for the first
-            // partition of a Produce request would need a second round trip for the others.
-            replication.afterOtherWrites(() -> partition.waiters().advanced(writtenBytes, 0, 0));
+        int stableBytes = newStableBytes(newBytes, before, partition.log().view());
+        if (followers == null) {
+            partition.waiters().wake(writtenBytes, newBytes, stableBytes);
+        } else {
+            // One request writes or commits many partitions. A fetch that is woken for the first of them would need a
+            // second round trip for the others.
+            replication.afterOtherWrites(() -> partition.waiters().wake(writtenBytes, newBytes, stableBytes));
         }
     }
 

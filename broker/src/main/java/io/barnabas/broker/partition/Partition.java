@@ -96,6 +96,7 @@ public final class Partition {
     /** Worker only, for {@link FutureLogSwap}. */
     void replaceLog(PartitionLog next) {
         log = next;
+        waiters.changed();
     }
 
     /** Whether reads of older records have to wait for the disk. */

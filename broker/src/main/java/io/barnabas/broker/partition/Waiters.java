@@ -25,16 +25,7 @@ public final class Waiters {
      */
     public Ticket add(Waiter waiter) {
         var ticket = new Ticket(waiter);
-        lock.lock();
-        try {
-            ticket.previous = head.previous;
-            ticket.next = head;
-            head.previous.next = ticket;
-            head.previous = ticket;
-            count++;
-        } finally {
-            lock.unlock();
-        }
+        ticket.renew();
         return ticket;
     }
 
@@ -46,27 +37,47 @@ public final class Waiters {
      * @param stableBytes how many bytes, for consumers with read_committed
      */
     void advanced(int writtenBytes, int committedBytes, int stableBytes) {
-        wake(writtenBytes, committedBytes, stableBytes);
+        tell(true, writtenBytes, committedBytes, stableBytes);
+    }
+
+    /** Called when a read would find something else than before. It ends no wait. */
+    void changed() {
+        tell(true, 0, 0, 0);
+    }
+
+    /** Like {@link #advanced}, if {@link #changed} was called for these records. Any thread. */
+    void wake(int writtenBytes, int committedBytes, int stableBytes) {
+        tell(false, writtenBytes, committedBytes, stableBytes);
     }
 
     /** Called when the log start offset has moved, which followers must learn. */
     void logStartMoved() {
-        wake(ANY_NUMBER, 0, 0);
+        advanced(ANY_NUMBER, 0, 0);
     }
 
     /** Called when the leadership changed or the partition was deleted. All waiters must check the partition again. */
     void leadershipChanged() {
-        wake(ANY_NUMBER, ANY_NUMBER, ANY_NUMBER);
+        advanced(ANY_NUMBER, ANY_NUMBER, ANY_NUMBER);
     }
 
-    private void wake(int writtenBytes, int committedBytes, int stableBytes) {
+    private void tell(boolean isChange, int writtenBytes, int committedBytes, int stableBytes) {
         if (count == 0) {
             return;
         }
         lock.lock();
         try {
-            for (Ticket ticket = head.next; ticket != head; ticket = ticket.next) {
-                ticket.waiter.advanced(writtenBytes, committedBytes, stableBytes);
+            boolean hasBytes = writtenBytes != 0 || committedBytes != 0 || stableBytes != 0;
+            for (Ticket ticket = head.next, next; ticket != head; ticket = next) {
+                next = ticket.next;
+                if (isChange) {
+                    ticket.waiter.changed();
+                }
+                if (hasBytes) {
+                    ticket.waiter.advanced(writtenBytes, committedBytes, stableBytes);
+                }
+                if (ticket.waiter.knowsEnough()) {
+                    ticket.cancel();
+                }
             }
         } finally {
             lock.unlock();
@@ -74,12 +85,20 @@ public final class Waiters {
     }
 
     /**
-     * A fetch that waits. It is called on the worker while the list is locked, so it only counts and posts tasks. It
+     * A fetch that waits. It is called while the list is locked, so it only counts and posts tasks. It
      * must not cancel tickets.
      */
     public interface Waiter {
-        /** See {@link Waiters#advanced}. */
-        void advanced(int writtenBytes, int committedBytes, int stableBytes);
+        /** See {@link Waiters#advanced}. Follows {@link #changed}, on any thread. */
+        default void advanced(int writtenBytes, int committedBytes, int stableBytes) {}
+
+        /** Called on the worker, after each change of the partition's offsets, leadership or log directory. */
+        void changed();
+
+        /** Asked after each call. If true, there are no more calls until {@link Ticket#renew}. */
+        default boolean knowsEnough() {
+            return false;
+        }
     }
 
     /** A place in the list. */
@@ -92,13 +111,33 @@ public final class Waiters {
             this.waiter = waiter;
         }
 
-        /** Removes the waiter from the list. Call it only once. */
+        /** Adds the waiter to the list, unless it is there. Check the log afterwards. */
+        public void renew() {
+            lock.lock();
+            try {
+                if (next == null) {
+                    previous = head.previous;
+                    next = head;
+                    previous.next = this;
+                    head.previous = this;
+                    count++;
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Removes the waiter from the list, if it is there. */
         public void cancel() {
             lock.lock();
             try {
-                previous.next = next;
-                next.previous = previous;
-                count--;
+                if (next != null) {
+                    previous.next = next;
+                    next.previous = previous;
+                    previous = null;
+                    next = null;
+                    count--;
+                }
             } finally {
                 lock.unlock();
             }

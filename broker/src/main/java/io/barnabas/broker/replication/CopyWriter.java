@@ -51,7 +51,7 @@ final class CopyWriter {
             } else if (error != ErrorCode.NONE) {
                 pause.accept(copy, error.toString());
                 finished.run();
-            } else if (data.divergingEpoch().epoch() >= 0) {
+            } else if (data.hasDivergingEpoch() && data.divergingEpoch().epoch() >= 0) {
                 long end = commonEnd(
                         copy.partition.log(),
                         data.divergingEpoch().epoch(),

@@ -18,19 +18,9 @@ import io.barnabas.protocol.wire.ApiMessage;
  *
  * @param image the newest committed metadata
  */
-public record IntendedLeader(Peers peers, Supplier<MetadataImage> image) implements Peers {
-    private static final String PREFIX = "incarnation ";
-
-    /** Whether a request is meant for another process than the one that is registered as this broker. */
-    public static boolean isOther(FetchRequest request, int brokerId, MetadataImage image) {
-        var intended = request.clusterId();
-        return intended != null && intended.startsWith(PREFIX) && !intended.equals(nameOf(brokerId, image));
-    }
-
-    /** Null if the broker is not registered. */
-    private static String nameOf(int brokerId, MetadataImage image) {
-        var broker = image.cluster().broker(brokerId);
-        return broker == null ? null : PREFIX + broker.incarnationId();
+public record IntendedLeader(Peers peers, Supplier<MetadataImage> image, IncarnationNames names) implements Peers {
+    public IntendedLeader(Peers peers, Supplier<MetadataImage> image) {
+        this(peers, image, new IncarnationNames());
     }
 
     @Override
@@ -40,7 +30,7 @@ public record IntendedLeader(Peers peers, Supplier<MetadataImage> image) impleme
             FetchRequest request,
             long timeoutMs,
             Function<FetchResponse, CompletionStage<Void>> use) {
-        return peers.fetch(nodeId, connection, request.clusterId(nameOf(nodeId, image.get())), timeoutMs, use);
+        return peers.fetch(nodeId, connection, request.clusterId(names.nameOf(nodeId, image.get())), timeoutMs, use);
     }
 
     @Override

@@ -93,6 +93,11 @@ public final class TopicTelemetry {
         add(Count.FETCH_REQUESTS, 1);
     }
 
+    /** Counts partitions of a Fetch request that had no records. */
+    public void fetchedNothing(int partitions) {
+        add(Count.FETCH_REQUESTS, partitions);
+    }
+
     public void fetchFailed(ErrorCode error) {
         add(Count.FETCH_REQUESTS, 1);
         add(Count.FAILED_FETCH_REQUESTS, isLeaderChange(error) ? 0 : 1);

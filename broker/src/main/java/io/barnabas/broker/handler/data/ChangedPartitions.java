@@ -8,14 +8,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.barnabas.broker.partition.Partition;
+import io.barnabas.broker.partition.Leadership;
 import io.barnabas.broker.partition.Waiters;
 import io.barnabas.broker.partition.Waiters.Ticket;
 import io.barnabas.broker.partition.Waiters.Waiter;
 
 /**
- * The partitions of a follower's fetch session that may have something new for the follower. Only these are read for a
- * fetch, so it costs the same however many partitions the follower copies.
+ * The partitions of a fetch session that may have something new for its client. Only these are read for a fetch, so
+ * it costs the same however many partitions the session has.
  *
  * <p>Each partition has a {@link Watch}, which is called when the partition changes. Any thread may call the methods.
  */
@@ -27,7 +27,7 @@ final class ChangedPartitions {
     /** The fetch that waits for changes; null if none does. */
     private volatile Waiter waiting;
 
-    /** The next fetch must read this partition, because the follower has just named it. */
+    /** The next fetch must read this partition, for example because the client has just named it. */
     synchronized void add(FetchTarget target) {
         if (target.watch() == null) {
             target.watch(new Watch(target));
@@ -35,13 +35,13 @@ final class ChangedPartitions {
         changed.add(target);
     }
 
-    /** The follower no longer copies a partition. */
+    /** The client no longer fetches a partition. */
     synchronized void forget(FetchTarget target) {
         changed.remove(target);
         target.watch().end();
     }
 
-    /** The partitions to read now. They stay here until {@link #answered} finds that the follower has everything. */
+    /** The partitions to read now. They stay here until {@link #answered} finds that the client has everything. */
     synchronized List<FetchTarget> take() {
         for (var watch = reported.poll(); watch != null; watch = reported.poll()) {
             // From now on, the watch must report changes again, because this fetch may miss them.
@@ -59,28 +59,27 @@ final class ChangedPartitions {
     }
 
     /**
-     * Called for each partition in the response to the follower. A partition of which the follower has everything need
+     * Called for each partition in the response to the client. A partition of which the client has everything need
      * not be read again. If the response has records of a partition, there may be more, so it goes to the end, and
      * every partition gets its turn. If there was no space for its records, it keeps its place.
+     *
+     * @return whether the partition is left to its watch from now on
      */
-    synchronized void answered(FetchedPartition fetched) {
+    synchronized boolean answered(FetchedPartition fetched) {
         var target = fetched.target();
-        boolean hasAll = !fetched.failed()
-                && !fetched.diverges()
-                && fetched.sizeBytes() == 0
-                && fetched.seenEndOffset() == target.offset();
-        boolean hasPart = fetched.sizeBytes() > 0;
-        if ((hasAll || hasPart) && changed.remove(target) && hasPart) {
+        if (fetched.sizeBytes() > 0 && changed.remove(target)) {
             changed.add(target);
         }
+        // A replica without leadership may have been deleted before the watch began, and would never report.
+        return fetched.isAtEnd() && fetched.partition().leadership() != Leadership.NONE && changed.remove(target);
     }
 
     /** Wakes this fetch when a partition changes, and no longer an earlier one. Call {@link #hasMore} afterwards. */
-    void wake(Waiter fetch) {
+    synchronized void wake(Waiter fetch) {
         waiting = fetch;
     }
 
-    void stopWaking(Waiter fetch) {
+    synchronized void stopWaking(Waiter fetch) {
         if (waiting == fetch) {
             waiting = null;
         }
@@ -91,8 +90,13 @@ final class ChangedPartitions {
         private final FetchTarget target;
         private final AtomicBoolean isReported = new AtomicBoolean();
 
+        /** The place in the order of a consumer's partitions. Guarded by the session. */
+        long turn;
+        /** Null unless a consumer's partition is idle. Guarded by the session. */
+        IdlePartitions.IdleGroup idleIn;
+
         // Guarded by this object.
-        private Partition partition;
+        private Waiters followed;
         private Ticket ticket;
         private boolean ended;
 
@@ -101,11 +105,16 @@ final class ChangedPartitions {
         }
 
         /** Watches this replica from now on. Must be called before its log is read. */
-        synchronized void follow(Partition next) {
-            if (next != partition && !ended) {
+        synchronized void follow(Waiters ofReplica) {
+            if (ended) {
+                return;
+            }
+            if (ofReplica == followed) {
+                ticket.renew();
+            } else {
                 cancel();
-                partition = next;
-                ticket = next.waiters().add(this);
+                followed = ofReplica;
+                ticket = ofReplica.add(this);
             }
         }
 
@@ -125,12 +134,22 @@ final class ChangedPartitions {
             return !ended;
         }
 
-        /** See {@link Waiters#advanced}. The fetch decides whether the change ends its wait. */
         @Override
-        public void advanced(int writtenBytes, int committedBytes, int stableBytes) {
+        public void changed() {
             if (isReported.compareAndSet(false, true)) {
                 reported.add(this);
             }
+        }
+
+        /** The next fetch reads the partition anyway. So a session whose client has gone costs appends nothing. */
+        @Override
+        public boolean knowsEnough() {
+            return isReported.get() && waiting == null;
+        }
+
+        /** See {@link Waiters#advanced}. The fetch decides whether the change ends its wait. */
+        @Override
+        public void advanced(int writtenBytes, int committedBytes, int stableBytes) {
             var fetch = waiting;
             if (fetch != null) {
                 fetch.advanced(writtenBytes, committedBytes, stableBytes);

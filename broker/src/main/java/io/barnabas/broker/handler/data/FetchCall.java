@@ -22,7 +22,7 @@ import io.barnabas.storage.runtime.Clock;
 /**
  * One Fetch request in progress. It runs on its connection's thread, except that workers count down
  * {@link #missingBytes}. The worker that reaches zero posts a task that reads the logs again. A waiting request needs
- * no thread: it has a ticket at each partition, and one deadline. For a follower, {@link ChangedPartitions} has the
+ * no thread: it has a ticket at each partition, and one deadline. In a session, {@link ChangedPartitions} has the
  * tickets.
  */
 final class FetchCall implements Waiters.Waiter {
@@ -39,7 +39,7 @@ final class FetchCall implements Waiters.Waiter {
     private final Clock clock;
     private final CompletableFuture<FetchResponse> answer = new CompletableFuture<>();
     private final AtomicLong missingBytes = new AtomicLong();
-    private final List<Ticket> tickets = new ArrayList<>();
+    private List<Ticket> tickets = List.of();
     private Timer.Deadline deadline;
     private boolean expired;
     /** Whether a thread of a log directory reads for this request. No other read begins meanwhile. */
@@ -76,7 +76,8 @@ final class FetchCall implements Waiters.Waiter {
 
     /** Reads the logs, with the threads of their directories if necessary. The next step runs on this thread. */
     private void read(Consumer<List<FetchedPartition>> next) {
-        var pass = new FetchPass(context, scope.toRead(), limits, mayWait(), reader, clock);
+        var targets = scope.toRead(context, limits.fetcher(), reader, clock.nanoTime());
+        var pass = new FetchPass(context, targets, limits, mayWait(), reader, clock);
         var directory = pass.readOn(coldReads);
         if (directory.isEmpty()) {
             next.accept(pass.found());
@@ -144,35 +145,32 @@ final class FetchCall implements Waiters.Waiter {
                     reader.waitMs(fetched, limits), () -> context.thread().execute(() -> runStep(this::timeOut)));
             // The client may have asked for a wait of days.
             context.connection().whenClosed(this, this::endWait);
-            if (usesSessionOfConsumer()) {
+            if (scope.usesSessionOfConsumer()) {
                 scope.session().waits(this);
             }
         }
     }
 
-    private boolean usesSessionOfConsumer() {
-        return scope.session() != null && scope.changed() == null;
-    }
-
     private boolean satisfied(List<FetchedPartition> fetched) {
         long size = 0;
         for (var one : fetched) {
-            boolean movedStart = scope.changed() != null && one.target().hasOldLogStart(one);
+            boolean movedStart = scope.usesSessionOfFollower() && one.target().hasOldLogStart(one);
             if (one.failed() || one.diverges() || one.redirects() || movedStart) {
                 return true;
             }
             size += one.sizeBytes();
         }
-        boolean asksForNothing = fetched.isEmpty() && scope.changed() == null;
-        return asksForNothing || size >= limits.minBytes();
+        boolean asksForNothing = fetched.isEmpty() && scope.session() == null;
+        return asksForNothing || size >= limits.minBytes() || scope.isOvertaken();
     }
 
     private void park(List<FetchedPartition> fetched) {
         expect(fetched);
-        if (scope.changed() != null) {
-            scope.changed().wake(this);
+        if (scope.session() != null) {
+            scope.wake(this);
             return;
         }
+        tickets = new ArrayList<>(fetched.size());
         for (var one : fetched) {
             tickets.add(one.partition().waiters().add(this));
         }
@@ -198,7 +196,12 @@ final class FetchCall implements Waiters.Waiter {
                 return true;
             }
         }
-        return scope.changed() != null && scope.changed().hasMore();
+        return scope.session() != null && scope.session().changed().hasMore();
+    }
+
+    @Override
+    public void changed() {
+        // Only new bytes end the wait.
     }
 
     @Override
@@ -282,13 +285,13 @@ final class FetchCall implements Waiters.Waiter {
         if (deadline != null) {
             deadline.cancel();
             context.connection().whenClosed(this, null);
-            if (usesSessionOfConsumer()) {
+            if (scope.usesSessionOfConsumer()) {
                 scope.session().stopsWaiting(this);
             }
         }
         tickets.forEach(Ticket::cancel);
-        if (scope.changed() != null) {
-            scope.changed().stopWaking(this);
+        if (scope.session() != null) {
+            scope.session().changed().stopWaking(this);
         }
     }
 

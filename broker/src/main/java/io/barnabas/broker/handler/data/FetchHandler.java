@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partitions;
-import io.barnabas.broker.replication.IntendedLeader;
+import io.barnabas.broker.replication.IncarnationNames;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.AbstractHandler;
 import io.barnabas.broker.request.Access;
@@ -51,6 +51,7 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(FetchHandler.class);
 
     private final AtomicBoolean hasRefused = new AtomicBoolean();
+    private final IncarnationNames incarnations = new IncarnationNames();
     private final Partitions partitions;
     private final FetchReader reader;
     private final FetchSessions sessions;
@@ -97,7 +98,7 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
             var refusal = new FetchResponse().responses(failed(request, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
             return CompletableFuture.completedFuture(refusal);
         }
-        if (IntendedLeader.isOther(request, cluster.brokerId(), cluster.image())) {
+        if (incarnations.isOther(request, cluster.brokerId(), cluster.image())) {
             return CompletableFuture.completedFuture(refuse(request));
         }
         var scope = FetchScope.of(request, version, fetcher, sessions, clock.nowMs());
@@ -110,7 +111,7 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
         if (fetcher.isFollower()) {
             int follower = fetcher.brokerId();
             long activeEpoch = partitions.heardFrom(follower);
-            if (scope.changed() != null) {
+            if (scope.usesSessionOfFollower()) {
                 scope.session().followerIsActive(activeEpoch);
             }
             endWaitOf(fetcher.followerKey(), call);

@@ -13,7 +13,6 @@ import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.acl.AclOperation;
 import io.barnabas.protocol.message.FetchResponse;
@@ -54,6 +53,11 @@ final class FetchReader {
     /** Counts records that are being sent to a follower, for the throttle. */
     void copied(FetchedPartition fetched) {
         throttle.count(fetched.partition().name(), fetched.sizeBytes());
+    }
+
+    /** Whether this broker may send a consumer to other replicas. */
+    boolean mayRedirect(RequestContext context, Fetcher fetcher) {
+        return nearest.mayRedirect(fetcher.rack(), context.listenerName());
     }
 
     void countTimeout(Fetcher fetcher) {
@@ -103,7 +107,7 @@ final class FetchReader {
         if (!limits.fetcher().isFollower() && !context.allows(AclOperation.READ, ResourceType.TOPIC, target.topic())) {
             return failed(target, null, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
         }
-        var name = new TopicPartition(target.topic(), target.partition());
+        var name = target.name();
         Partition partition = partitions.find(name);
         if (partition == null ? partitions.isOffline(name) : partition.isOffline()) {
             return failed(target, partition, ErrorCode.KAFKA_STORAGE_ERROR);
@@ -183,6 +187,47 @@ final class FetchReader {
                 return diverging;
             }
         }
+        var view = partition.log().view();
+        FetchedPartition fetched;
+        if (target.offset() == end(view, fetcher.isolation()) && target.offset() >= view.logStartOffset()) {
+            fetched = atEnd(target, partition, view, fetcher.isolation());
+        } else {
+            fetched = readRecords(target, partition, left, fetcher, atLeastOneBatch);
+        }
+        if (fetcher.isFollower() && !fetched.failed()) {
+            var refusal = partition.followerFetched(
+                    fetcher.brokerId(),
+                    fetcher.brokerEpoch(),
+                    leaderEpoch,
+                    target.offset(),
+                    target.logStartOffset(),
+                    fetched.seenEndOffset());
+            if (refusal != ErrorCode.NONE) {
+                fetched.drop();
+                return failed(target, partition, refusal);
+            }
+        }
+        return fetched;
+    }
+
+    /** Most partitions of a request have nothing new. They need no read, and one result for all passes. */
+    private static FetchedPartition atEnd(
+            FetchTarget target, Partition partition, LogView view, ReadIsolation isolation) {
+        var earlier = target.atEnd();
+        if (earlier != null && earlier.partition() == partition && earlier.describes(view)) {
+            return earlier;
+        }
+        var data = data(target, view)
+                .records(RecordBytes.EMPTY)
+                .abortedTransactions(isolation == ReadIsolation.COMMITTED ? List.of() : null);
+        var fetched = new FetchedPartition(target, partition, data, target.offset());
+        target.atEnd(fetched);
+        return fetched;
+    }
+
+    private FetchedPartition readRecords(
+            FetchTarget target, Partition partition, int left, Fetcher fetcher, boolean atLeastOneBatch)
+            throws StorageException {
         boolean delayed =
                 fetcher.isFollower() && throttle.delays(partition.name()) && !partition.isInSync(fetcher.brokerId());
         int maxBytes = delayed ? 0 : Math.min(target.maxBytes(), left);
@@ -194,19 +239,6 @@ final class FetchReader {
             return failed(target, partition, read.error());
         }
         var data = data(target, read.view()).records(read.records());
-        if (fetcher.isFollower()) {
-            var refusal = partition.followerFetched(
-                    fetcher.brokerId(),
-                    fetcher.brokerEpoch(),
-                    leaderEpoch,
-                    target.offset(),
-                    target.logStartOffset(),
-                    read.view().logEndOffset());
-            if (refusal != ErrorCode.NONE) {
-                FetchedPartition.drop(data);
-                return failed(target, partition, refusal);
-            }
-        }
         if (fetcher.isolation() == ReadIsolation.COMMITTED) {
             data.abortedTransactions(aborted(read.abortedTransactions()));
         }
@@ -266,6 +298,9 @@ final class FetchReader {
     }
 
     private static List<FetchResponse.AbortedTransaction> aborted(List<AbortedTransaction> aborted) {
+        if (aborted.isEmpty()) {
+            return List.of();
+        }
         var listed = new ArrayList<FetchResponse.AbortedTransaction>(aborted.size());
         for (var transaction : aborted) {
             listed.add(new FetchResponse.AbortedTransaction()

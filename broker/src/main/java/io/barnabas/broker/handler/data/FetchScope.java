@@ -1,11 +1,14 @@
 package io.barnabas.broker.handler.data;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 
 import io.barnabas.broker.handler.data.FetchTarget.Key;
+import io.barnabas.broker.partition.Waiters.Waiter;
+import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest;
@@ -16,7 +19,7 @@ import io.barnabas.protocol.wire.WireWriter;
  * The partitions that one Fetch request reads, and the session to which its response belongs: none, a new one, or an
  * existing one that gets an incremental response.
  *
- * @param targets empty for the session of a follower, see {@link #toRead}
+ * @param targets empty for an incremental request, see {@link #toRead}
  * @param session the session of an incremental response; null otherwise
  * @param creates true if a session is to be created from this full request
  * @param error the session error to respond with; there are no targets then
@@ -65,8 +68,7 @@ record FetchScope(
                 return refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
             }
             session.used(nowMs);
-            var targets = session.changed() == null ? session.inOrder() : List.<FetchTarget>of();
-            return new FetchScope(targets, session, session.epoch(), false, usesTopicIds, ErrorCode.NONE);
+            return new FetchScope(List.of(), session, session.epoch(), false, usesTopicIds, ErrorCode.NONE);
         }
     }
 
@@ -76,7 +78,7 @@ record FetchScope(
         var session = request.sessionEpoch() > INITIAL_EPOCH ? sessions.find(request.sessionId(), fetcher) : null;
         if (session != null) {
             synchronized (session) {
-                targets.addAll(session.inOrder());
+                targets.addAll(session.all());
             }
         }
         return targets;
@@ -88,14 +90,36 @@ record FetchScope(
 
     /** If the request names a partition twice, the last entry counts. */
     private static List<FetchTarget> requested(FetchRequest request, boolean usesTopicIds) {
-        var targets = new LinkedHashMap<Key, FetchTarget>();
+        int count = 0;
+        for (var topic : request.topics()) {
+            count += topic.partitions().size();
+        }
+        var targets = new ArrayList<FetchTarget>(count);
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
                 var key = key(usesTopicIds, topic.topicId(), topic.topic(), partition.partition());
-                targets.put(key, new FetchTarget(key, key.topic()).asked(partition));
+                targets.add(new FetchTarget(key, key.topic()).asked(partition));
             }
         }
-        return new ArrayList<>(targets.values());
+        if (hashCodesDiffer(targets)) {
+            return targets;
+        }
+        var byKey = new LinkedHashMap<Key, FetchTarget>();
+        targets.forEach(target -> byKey.put(target.key(), target));
+        return new ArrayList<>(byKey.values());
+    }
+
+    /** Rules out repeated partitions with a tenth of the memory of a map. */
+    private static boolean hashCodesDiffer(List<FetchTarget> targets) {
+        var codes = new int[targets.size()];
+        Arrays.setAll(codes, i -> targets.get(i).key().hashCode());
+        Arrays.sort(codes);
+        for (int i = 1; i < codes.length; i++) {
+            if (codes[i] == codes[i - 1]) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static void update(FetchSession session, FetchRequest request) {
@@ -121,14 +145,36 @@ record FetchScope(
         return usesTopicIds ? new Key(id, null, partition) : new Key(Uuid.ZERO, name, partition);
     }
 
-    /** What is new for the follower whose session this is; null if there is none. */
-    ChangedPartitions changed() {
-        return session == null ? null : session.changed();
+    boolean usesSessionOfFollower() {
+        return session != null && session.isOfFollower();
     }
 
-    /** The partitions to read now. For a follower, more may have changed since it began to wait. */
-    List<FetchTarget> toRead() {
-        return changed() == null ? targets : changed().take();
+    boolean usesSessionOfConsumer() {
+        return session != null && !session.isOfFollower();
+    }
+
+    /** Whether a later request uses the session. This one then gets an error, and must leave the changes to that one. */
+    boolean isOvertaken() {
+        return session != null && session.epoch() != epochAfter;
+    }
+
+    /** The partitions to read now. In a session, more may have changed since the request began to wait. */
+    List<FetchTarget> toRead(RequestContext context, Fetcher fetcher, FetchReader reader, long nowNs) {
+        if (session == null) {
+            return targets;
+        }
+        synchronized (session) {
+            return isOvertaken() ? List.of() : session.toRead(context, fetcher, reader, nowNs);
+        }
+    }
+
+    /** See {@link ChangedPartitions#wake}. Precondition: there is a session. */
+    void wake(Waiter fetch) {
+        synchronized (session) {
+            if (!isOvertaken()) {
+                session.changed().wake(fetch);
+            }
+        }
     }
 
     /**
@@ -142,6 +188,7 @@ record FetchScope(
             return new FetchResponse().errorCode(error.code());
         }
         if (session != null) {
+            session.countIdle();
             return incrementalAnswer(fetched);
         }
         int sessionId = FetchSessions.NONE;
@@ -179,13 +226,13 @@ record FetchScope(
 
     private FetchResponse incrementalAnswer(List<FetchedPartition> fetched) {
         synchronized (session) {
-            if (session.epoch() != epochAfter) {
+            if (isOvertaken()) {
                 fetched.forEach(FetchedPartition::drop);
                 return new FetchResponse()
                         .sessionId(session.id())
                         .errorCode(ErrorCode.INVALID_FETCH_SESSION_EPOCH.code());
             }
-            var included = new ArrayList<FetchedPartition>();
+            var included = new ArrayList<FetchedPartition>(fetched.size());
             for (var one : fetched) {
                 if (one.target().mustContain(one)) {
                     included.add(one);
@@ -198,17 +245,22 @@ record FetchScope(
 
     /** Consecutive partitions of the same topic share one entry. */
     private static List<FetchResponse.FetchableTopicResponse> byTopic(List<FetchedPartition> fetched) {
-        var topics = new ArrayList<FetchResponse.FetchableTopicResponse>();
-        FetchTarget last = null;
-        for (var one : fetched) {
-            var target = one.target();
-            if (last == null || !sameTopic(last, target)) {
-                topics.add(new FetchResponse.FetchableTopicResponse()
-                        .topic(target.topic() == null ? "" : target.topic())
-                        .topicId(target.topicId()));
+        var topics = new ArrayList<FetchResponse.FetchableTopicResponse>(1);
+        int next = 0;
+        while (next < fetched.size()) {
+            var first = fetched.get(next).target();
+            int end = next + 1;
+            while (end < fetched.size() && sameTopic(first, fetched.get(end).target())) {
+                end++;
             }
-            topics.get(topics.size() - 1).partitions().add(one.data());
-            last = target;
+            var partitions = new ArrayList<FetchResponse.PartitionData>(end - next);
+            while (next < end) {
+                partitions.add(fetched.get(next++).data());
+            }
+            topics.add(new FetchResponse.FetchableTopicResponse()
+                    .topic(first.topic() == null ? "" : first.topic())
+                    .topicId(first.topicId())
+                    .partitions(partitions));
         }
         return topics;
     }

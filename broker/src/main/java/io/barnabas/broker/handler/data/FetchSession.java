@@ -1,29 +1,36 @@
 package io.barnabas.broker.handler.data;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 
 import io.barnabas.broker.handler.data.FetchTarget.Key;
+import io.barnabas.broker.request.RequestContext;
 
 /**
  * The partitions that a client fetches, remembered between its requests (KIP-227). Guarded by itself.
  *
- * <p>For a consumer, all partitions are read in the order of this list. A partition that returned records is moved to the
- * end, so that every partition gets its turn. For a follower, only those are read that may have {@link #changed}.
+ * <p>Only those are read that may have {@link #changed}. A consumer gets them in the order in which it has added them,
+ * but one that returned records goes to the end, so that every partition gets its turn.
  */
 final class FetchSession {
     private static final int NAME_CHARS_PER_PARTITION = 64;
+    private static final Comparator<FetchTarget> IN_TURN = Comparator.comparingLong(target -> target.watch().turn);
 
     private final int id;
     private final String principal;
     private final boolean usesTopicIds;
     private final long createdMs;
     private final LinkedHashMap<Key, FetchTarget> targets = new LinkedHashMap<>();
-    private final ChangedPartitions changed;
+    private final ChangedPartitions changed = new ChangedPartitions();
+    /** Null for a follower. */
+    private final IdlePartitions idle;
+
     private final int copied;
     private long activeEpoch = -1;
-    private int epoch = 1;
+    private volatile int epoch = 1;
+    private long nextTurn;
     private long usedMs;
     /** Guarded by {@link FetchSessions}. */
     private int countedPartitions;
@@ -32,16 +39,13 @@ final class FetchSession {
     private FetchCall waiting;
     private boolean isClosed;
 
-    /**
-     * @param changed null for a consumer
-     * @param copied how many partitions a follower can copy from this broker; 0 for a consumer
-     */
+    /** @param copied how many partitions a follower can copy from this broker; 0 for a consumer */
     FetchSession(
             int id,
             String principal,
             boolean usesTopicIds,
             List<FetchTarget> targets,
-            ChangedPartitions changed,
+            boolean isOfFollower,
             int copied,
             long nowMs) {
         this.copied = copied;
@@ -50,7 +54,7 @@ final class FetchSession {
         this.usesTopicIds = usesTopicIds;
         this.createdMs = nowMs;
         this.usedMs = nowMs;
-        this.changed = changed;
+        this.idle = isOfFollower ? null : new IdlePartitions();
         targets.forEach(this::add);
     }
 
@@ -79,7 +83,32 @@ final class FetchSession {
         return epoch;
     }
 
-    /** Null for a consumer. */
+    boolean isOfFollower() {
+        return idle == null;
+    }
+
+    /** The partitions that a pass of the current request must read, in their order. */
+    List<FetchTarget> toRead(RequestContext context, Fetcher fetcher, FetchReader reader, long nowNs) {
+        if (isOfFollower()) {
+            return changed.take();
+        }
+        if (isClosed || reader.mayRedirect(context, fetcher) || !idle.mayBeSkipped(context, fetcher, nowNs)) {
+            targets.values().forEach(changed::add);
+            idle.allAreRead(fetcher, nowNs);
+        }
+        var taken = changed.take();
+        taken.forEach(idle::remove);
+        taken.sort(IN_TURN);
+        return taken;
+    }
+
+    /** See {@link IdlePartitions#countFetch}. Call it before {@link #answered}. */
+    synchronized void countIdle() {
+        if (!isOfFollower()) {
+            idle.countFetch();
+        }
+    }
+
     ChangedPartitions changed() {
         return changed;
     }
@@ -146,13 +175,15 @@ final class FetchSession {
         targets.put(target.key(), target);
         weight += weightOf(target);
         asked(target);
+        target.watch().turn = nextTurn++;
+        if (isClosed) {
+            changed.forget(target);
+        }
     }
 
     /** The client has named the partition in a request. */
     void asked(FetchTarget target) {
-        if (changed != null) {
-            changed.add(target);
-        }
+        changed.add(target);
     }
 
     void forget(Key key) {
@@ -161,8 +192,9 @@ final class FetchSession {
             return;
         }
         weight -= weightOf(target);
-        if (changed != null) {
-            changed.forget(target);
+        changed.forget(target);
+        if (!isOfFollower()) {
+            idle.remove(target);
         }
     }
 
@@ -170,9 +202,7 @@ final class FetchSession {
     synchronized void close() {
         isClosed = true;
         endWait();
-        if (changed != null) {
-            targets.values().forEach(changed::forget);
-        }
+        targets.values().forEach(changed::forget);
     }
 
     /**
@@ -200,22 +230,17 @@ final class FetchSession {
         }
     }
 
-    List<FetchTarget> inOrder() {
+    List<FetchTarget> all() {
         return new ArrayList<>(targets.values());
     }
 
     /** The response to the client contains what was read of this partition. */
     void answered(FetchedPartition fetched) {
-        if (changed != null) {
-            changed.answered(fetched);
+        boolean isIdle = changed.answered(fetched);
+        if (isIdle && !isOfFollower()) {
+            idle.add(fetched);
         } else if (fetched.sizeBytes() > 0) {
-            moveToEnd(fetched.target());
-        }
-    }
-
-    private void moveToEnd(FetchTarget target) {
-        if (targets.remove(target.key()) != null) {
-            targets.put(target.key(), target);
+            fetched.target().watch().turn = nextTurn++;
         }
     }
 }

@@ -29,8 +29,8 @@ import io.barnabas.protocol.Uuid;
 public final class FetchSessions implements MetricSource {
     static final int NONE = 0;
     private static final long EVICTABLE_AFTER_MS = 120_000;
-    /** Approximate heap size of a partition in a session. */
-    private static final int PARTITION_BYTES = 200;
+    /** Approximate heap size of a partition in a session, with its watch, if each is of another topic. */
+    private static final int PARTITION_BYTES = 400;
 
     private static final long MAX_PARTITIONS = PoolSizes.fetchSessionBytes() / PARTITION_BYTES;
 
@@ -175,8 +175,9 @@ public final class FetchSessions implements MetricSource {
         do {
             id = ids.get().hashCode() & Integer.MAX_VALUE;
         } while (id == NONE || byUse.containsKey(id));
-        var changed = fetcher.isFollower() ? new ChangedPartitions() : null;
-        var session = new FetchSession(id, fetcher.principal(), usesTopicIds, targets, changed, copied, nowMs);
+
+        var session =
+                new FetchSession(id, fetcher.principal(), usesTopicIds, targets, fetcher.isFollower(), copied, nowMs);
         byUse.put(id, session);
         recount(session);
         if (copied > 0) {

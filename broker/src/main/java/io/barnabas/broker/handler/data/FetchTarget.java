@@ -3,6 +3,7 @@ package io.barnabas.broker.handler.data;
 import java.util.Objects;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 
@@ -18,8 +19,10 @@ final class FetchTarget {
     private int maxBytes;
     private int leaderEpoch;
     private int lastFetchedEpoch;
-    /** Null unless the target belongs to the session of a follower. */
+    /** Null unless the target belongs to a session. */
     private ChangedPartitions.Watch watch;
+
+    private FetchedPartition atEnd;
 
     private long sentHighWatermark = -1;
     private long sentLogStartOffset = -1;
@@ -53,12 +56,25 @@ final class FetchTarget {
 
     void watch(ChangedPartitions.Watch newWatch) {
         watch = newWatch;
+        atEnd = null;
+    }
+
+    /** What an earlier pass of this request has found at the end of the log; null if there is none. */
+    FetchedPartition atEnd() {
+        return atEnd;
+    }
+
+    /** A session keeps no result, because it would outlive its request. */
+    void atEnd(FetchedPartition fetched) {
+        if (watch == null) {
+            atEnd = fetched;
+        }
     }
 
     /** The log of this replica is about to be read. */
     void found(Partition replica) {
         if (watch != null) {
-            watch.follow(replica);
+            watch.follow(replica.waiters());
         }
     }
 
@@ -77,6 +93,11 @@ final class FetchTarget {
 
     int partition() {
         return key.partition;
+    }
+
+    /** Precondition: the topic is known. */
+    TopicPartition name() {
+        return atEnd != null ? atEnd.partition().name() : new TopicPartition(topic, key.partition);
     }
 
     long offset() {

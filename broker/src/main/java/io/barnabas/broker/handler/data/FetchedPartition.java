@@ -4,6 +4,7 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.wire.Chunk;
+import io.barnabas.storage.log.LogView;
 
 /**
  * The result of reading one partition.
@@ -40,12 +41,24 @@ record FetchedPartition(FetchTarget target, Partition partition, PartitionData d
     }
 
     boolean diverges() {
-        return data.divergingEpoch().epoch() >= 0;
+        return data.hasDivergingEpoch() && data.divergingEpoch().epoch() >= 0;
     }
 
     /** Whether the consumer should ask another replica. */
     boolean redirects() {
         return data.preferredReadReplica() >= 0;
+    }
+
+    /** Whether the client has all that it may read, and is to go on asking here. */
+    boolean isAtEnd() {
+        return !failed() && !diverges() && !redirects() && sizeBytes() == 0 && seenEndOffset == target.offset();
+    }
+
+    /** Whether the response has the offsets of this view. */
+    boolean describes(LogView view) {
+        return highWatermark() == view.highWatermark()
+                && data.lastStableOffset() == view.lastStableOffset()
+                && logStartOffset() == view.logStartOffset();
     }
 
     /** Releases the files of records that are not sent. */
@@ -54,7 +67,7 @@ record FetchedPartition(FetchTarget target, Partition partition, PartitionData d
     }
 
     static void drop(PartitionData data) {
-        if (data.records() != null) {
+        if (data.records() != null && !data.records().chunks().isEmpty()) {
             for (Chunk chunk : data.records().chunks()) {
                 if (chunk instanceof Chunk.FileRange range) {
                     range.source().release();

@@ -34,7 +34,7 @@ public final class NearestReplicas {
      * @return the id of another broker, or {@link #LEADER}
      */
     int find(Partition partition, long offset, String rack, String listener) {
-        if (cluster == null || rack == null || rack.isEmpty() || isIn(rack, cluster.brokerId(), listener)) {
+        if (!mayRedirect(rack, listener)) {
             return LEADER;
         }
         for (int follower : partition.followersHaving(offset)) {
@@ -43,6 +43,11 @@ public final class NearestReplicas {
             }
         }
         return LEADER;
+    }
+
+    /** Whether {@link #find} depends on the followers of a partition. */
+    boolean mayRedirect(String rack, String listener) {
+        return cluster != null && rack != null && !rack.isEmpty() && !isIn(rack, cluster.brokerId(), listener);
     }
 
     private boolean isIn(String rack, int broker, String listener) {

@@ -223,7 +223,7 @@ public final class SharePartition {
         if (ticket == null) {
             leaderEpoch = partition.leadership().epoch();
             loadBeganMs = nowMs();
-            ticket = partition.waiters().add((written, committed, stable) -> logChanged());
+            ticket = partition.waiters().add(this::logChanged);
             load();
         }
         if (window == null || !leads()) {

@@ -160,7 +160,7 @@ class FetchCallTest {
 
     @Test
     void onlyOneRequestWaitsInASessionAndNoneAfterItsEnd() {
-        var session = new FetchSession(1, "User:alice", false, new Targets(), null, 0, 0);
+        var session = new FetchSession(1, "User:alice", false, new Targets(), false, 0, 0);
         var first = fetch(ReadIsolation.HIGH_WATERMARK, 1, session);
         assertFalse(first.isDone());
         var second = fetch(ReadIsolation.HIGH_WATERMARK, 1, session);
