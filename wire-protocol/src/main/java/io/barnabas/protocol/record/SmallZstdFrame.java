@@ -34,14 +34,16 @@ final class SmallZstdFrame extends BlockInputStream {
     /** Grows only when frames are open at the same time. A thread could not free its own context when it ends. */
     private static final Queue<BlockDecoder> UNUSED = new ArrayBlockingQueue<>(16);
 
-    private record BlockDecoder(byte[] content, ZstdDecompressCtx context) {}
+    private record BlockDecoder(ByteBuffer content, ZstdDecompressCtx context) {}
 
     private BlockDecoder decoder;
     private ByteBuffer unread;
 
     private SmallZstdFrame() {
         var unused = UNUSED.poll();
-        decoder = unused != null ? unused : new BlockDecoder(new byte[MAX_BLOCK_BYTES], new ZstdDecompressCtx());
+        decoder = unused != null
+                ? unused
+                : new BlockDecoder(ByteBuffer.allocate(MAX_BLOCK_BYTES), new ZstdDecompressCtx());
     }
 
     /**
@@ -59,8 +61,10 @@ final class SmallZstdFrame extends BlockInputStream {
             var source = scratch.atLeast(sizeBytes);
             in.get(0, source, 0, sizeBytes);
             var content = frame.decoder.content();
-            int count = frame.decoder.context().decompressByteArray(content, 0, content.length, source, 0, sizeBytes);
-            frame.unread = ByteBuffer.wrap(content, 0, count);
+            int count = frame.decoder
+                    .context()
+                    .decompressByteArray(content.array(), 0, MAX_BLOCK_BYTES, source, 0, sizeBytes);
+            frame.unread = content.clear().limit(count);
             return frame;
         } catch (ZstdException e) {
             frame.close();
