@@ -94,12 +94,16 @@ public final class Bench {
         var ofAcls = new ManyAcls(home, rounds, scale, warmUp).run(this::isWanted);
         var ofAgent = new AgentScrapes(home, rounds, scale, baseline).run(this::isWanted, figures);
         clusters();
+        new ProductionMix(home, rounds, scale, warmUp, baseline, figures).run(this::isWanted);
         var ofBacklogs = new Migration(home, rounds, scale, warmUp, baseline).run(this::isWanted, figures);
         fresh("cold-start", FreshStart::coldStart, 1);
         fresh("idle", FreshStart::idle, 0);
         fresh("cluster-idle", FreshStart::idleCluster, 0);
         fresh("partitions-1000", FreshStart::thousandPartitions, 1);
         fresh("partitions-5000", FreshStart::fiveThousandPartitions, 0);
+        if (isWanted(CrowdedRestart.NAME)) {
+            new CrowdedRestart(home, rounds, scale, figures).run(baseline);
+        }
         fresh(ShareMemory.NAME, (product, folder, into) -> ShareMemory.run(product, folder, into, scaled(100)), 0);
         fresh("restart", Restart::afterKill, 0);
         fresh("failover", Failover::run, 0);
@@ -118,7 +122,13 @@ public final class Bench {
     }
 
     private boolean isWanted(String name) {
-        return wanted.isEmpty() || wanted.stream().anyMatch(name::startsWith);
+        return wanted.isEmpty() || wanted.stream().anyMatch(prefix -> selects(prefix, name));
+    }
+
+    /** A prefix does not end within a number, or partitions-1000 could not run without partitions-100000. */
+    static boolean selects(String prefix, String name) {
+        return name.startsWith(prefix)
+                && !(prefix.matches(".*\\d") && name.substring(prefix.length()).matches("\\d.*"));
     }
 
     private List<Load> loads() {

@@ -38,7 +38,7 @@ final class Contender implements AutoCloseable {
         this.tls = tls;
     }
 
-    private Contender(List<ChildBroker> nodes) {
+    Contender(List<ChildBroker> nodes) {
         this(nodes, null);
     }
 
@@ -98,7 +98,7 @@ final class Contender implements AutoCloseable {
         return new Contender(ChildBroker.cluster(product, home, CLUSTER_NODES, overrides, jvmOptions(product)));
     }
 
-    private static List<String> jvmOptions(Product product) {
+    static List<String> jvmOptions(Product product) {
         var options = new ArrayList<>(List.of(STEADY_JIT, "-Xlog:gc:file=" + GC_LOG + "::filecount=0"));
         if (product == Product.APACHE_KAFKA) {
             options.addAll(BenchSettings.kafkasHeap());
@@ -175,6 +175,10 @@ final class Contender implements AutoCloseable {
 
     Product product() {
         return nodes.get(0).product();
+    }
+
+    List<ChildBroker> nodes() {
+        return nodes;
     }
 
     int nodeCount() {

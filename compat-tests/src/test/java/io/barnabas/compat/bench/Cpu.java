@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 final class Cpu {
     private static final double TICKS_PER_S = 100;
     private static final int UTIME_FIELD = 11;
+    private static final int CUTIME_FIELD = 13;
 
     private final List<Path> processes;
 
@@ -43,11 +44,28 @@ final class Cpu {
      * the threads must not end.
      */
     double withoutJitS() {
+        return totalS() - jitS();
+    }
+
+    double jitS() {
         long jit = 0;
         for (var thread : threads(name -> name.startsWith("C1 Compiler") || name.startsWith("C2 Compiler"))) {
             jit += ticks(thread.resolve("stat"));
         }
-        return totalS() - jit / TICKS_PER_S;
+        return jit / TICKS_PER_S;
+    }
+
+    /** CPU time of the processes that this one has started and that have ended. */
+    static double ofEndedChildrenS() {
+        return ticks(Path.of("/proc/self/stat"), CUTIME_FIELD) / TICKS_PER_S;
+    }
+
+    /** What these processes would add to {@link #ofEndedChildrenS} if they ended now. */
+    double withEndedChildrenS() {
+        long ofChildren = processes.stream()
+                .mapToLong(process -> ticks(process.resolve("stat"), CUTIME_FIELD))
+                .sum();
+        return totalS() + ofChildren / TICKS_PER_S;
     }
 
     double residentMib() {
@@ -83,7 +101,7 @@ final class Cpu {
         throw new IllegalStateException("no " + key + " in " + file);
     }
 
-    private List<Path> threads(Predicate<String> named) {
+    List<Path> threads(Predicate<String> named) {
         var found = new ArrayList<Path>();
         for (var process : processes) {
             addThreads(process, named, found);
@@ -108,10 +126,14 @@ final class Cpu {
     }
 
     private static long ticks(Path stat) {
+        return ticks(stat, UTIME_FIELD);
+    }
+
+    private static long ticks(Path stat, int userField) {
         var line = lines(stat).get(0);
         // The name of the thread, in parentheses, may contain any characters.
         var fields = line.substring(line.lastIndexOf(')') + 2).split(" ");
-        return Long.parseLong(fields[UTIME_FIELD]) + Long.parseLong(fields[UTIME_FIELD + 1]);
+        return Long.parseLong(fields[userField]) + Long.parseLong(fields[userField + 1]);
     }
 
     private static List<String> lines(Path file) {

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,6 +20,7 @@ import io.barnabas.compat.cluster.Product;
 final class Figures {
     private final Map<String, Map<Product, List<Double>>> values = new LinkedHashMap<>();
     private final Map<String, List<Double>> floors = new HashMap<>();
+    private final Set<String> warnings = new TreeSet<>();
     private final Product baseline;
     private final String title;
 
@@ -42,6 +45,11 @@ final class Figures {
     /** Adds the value that the {@link Floor} has for a figure. */
     void addFloor(String figure, double value) {
         floors.computeIfAbsent(figure, key -> new ArrayList<>()).add(value);
+    }
+
+    /** Adds a line below the table, once. */
+    void warn(String warning) {
+        warnings.add(warning);
     }
 
     static double median(List<Double> values) {
@@ -84,6 +92,7 @@ final class Figures {
                 text.append(withoutPeer(figure, of.get(Product.BARNABAS)));
             }
         });
+        warnings.forEach(warning -> text.append("Warning: ").append(warning).append('\n'));
         return text.toString();
     }
 

@@ -57,7 +57,13 @@ final class Latency {
         return new P99(at(acknowledged, 0.99), at(consumed, 0.99));
     }
 
-    private static double at(long[] sorted, double part) {
+    static void parkUntil(long dueNanos) {
+        for (long wait = dueNanos - System.nanoTime(); wait > 0; wait = dueNanos - System.nanoTime()) {
+            LockSupport.parkNanos(wait);
+        }
+    }
+
+    static double at(long[] sorted, double part) {
         return sorted[(int) Math.min(sorted.length - 1, Math.ceil(part * sorted.length) - 1)] / 1e6;
     }
 
@@ -69,9 +75,7 @@ final class Latency {
             long begin = System.nanoTime();
             for (int i = 0; i < count; i++) {
                 long dueNanos = begin + i * (1_000_000_000L / perSecond);
-                for (long wait = dueNanos - System.nanoTime(); wait > 0; wait = dueNanos - System.nanoTime()) {
-                    LockSupport.parkNanos(wait);
-                }
+                parkUntil(dueNanos);
                 int index = i;
                 producer.send(
                         new ProducerRecord<>(TOPIC, 0, TailConsumer.key(dueNanos), value),

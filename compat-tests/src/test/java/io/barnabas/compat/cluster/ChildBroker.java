@@ -319,7 +319,7 @@ public final class ChildBroker implements AutoCloseable {
         return process.pid();
     }
 
-    void addJvmOption(String option) {
+    public void addJvmOption(String option) {
         jvmOptions.add(option);
     }
 
