@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
+import io.barnabas.broker.partition.Waiters;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,33 @@ class ReplicaFetchersTest {
             assertEquals(
                     List.of(1),
                     cluster.node(2).sent.values().stream().map(List::size).toList());
+        }
+    }
+
+    @Test
+    void consumersAreWokenAfterAllCommitsOfATurn(@TempDir Path directory) {
+        try (var cluster = cluster(directory, 2, 1, 1)) {
+            cluster.otherWritesMs = 5;
+            var leader = cluster.node(1);
+            var first = leader.produce(0, List.of("a"), true);
+            var second = leader.produce(1, List.of("b"), true);
+            var wereBothCommitted = new ArrayList<Boolean>();
+            var consumer = new Waiters.Waiter() {
+                @Override
+                public void changed() {}
+
+                @Override
+                public void advanced(int writtenBytes, int committedBytes, int stableBytes) {
+                    if (committedBytes > 0) {
+                        wereBothCommitted.add(first.isDone() && second.isDone());
+                    }
+                }
+            };
+            leader.partition(0).waiters().add(consumer);
+            leader.partition(1).waiters().add(consumer);
+            cluster.pass(2 * SOON_MS);
+
+            assertEquals(List.of(true, true), wereBothCommitted);
         }
     }
 
