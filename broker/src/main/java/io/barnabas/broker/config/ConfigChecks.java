@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks a whole server.properties, and collects the warnings for its author. */
 final class ConfigChecks {
@@ -98,6 +99,7 @@ final class ConfigChecks {
                             + " when process.roles=controller");
         }
         checkAdmin(config);
+        checkEarlyListeners(config);
         AddressLimits.of(config);
         DefaultsOfTopics.check(config);
         GroupRanges.check(config);
@@ -149,6 +151,17 @@ final class ConfigChecks {
             require(
                     advertised.stream().noneMatch(listener -> listener.host().equals("0.0.0.0")),
                     "advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.");
+        }
+    }
+
+    private static void checkEarlyListeners(BrokerConfig config) {
+        for (var name : config.list("early.start.listeners")) {
+            require(
+                    config.controllerListenerNames().contains(name)
+                            || Stream.concat(config.brokerListeners().stream(), config.controllerListeners().stream())
+                                    .anyMatch(listener -> listener.name().equals(name)),
+                    "early.start.listeners contains listener " + name
+                            + ", but this is not contained in listeners or controller.listener.names");
         }
     }
 

@@ -4,6 +4,8 @@ package io.barnabas.broker.plugin;
 @FunctionalInterface
 public interface ForeignCall {
     /**
+     * Calls it.
+     *
      * @param arguments for a method that is not static, its object comes first
      * @throws PluginException with whatever was thrown as its cause
      */

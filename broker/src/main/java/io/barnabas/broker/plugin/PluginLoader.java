@@ -37,7 +37,7 @@ public final class PluginLoader {
         return classes;
     }
 
-    /** @param name without {@code org.apache.kafka.}, such as {@code common.acl.AclOperation} */
+    /** Loads a class of Kafka by its name without {@code org.apache.kafka.}, such as {@code common.acl.AclOperation}. */
     public ForeignClass kafka(String name) {
         return load(KAFKA + name);
     }
