@@ -2,18 +2,15 @@ package io.barnabas.broker.replication;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.PartitionId;
 import io.barnabas.protocol.TopicIdPartition;
+import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 
 /** The partitions of one fetcher, and which of them its next request names. Its {@link ReplicaFetcher} guards it. */
@@ -26,9 +23,9 @@ final class CopiedPartitions {
 
     private final Map<TopicIdPartition, FollowedPartition> copies = new HashMap<>();
     /** Partitions whose state may have changed here since it was last told to the leader. */
-    private final Set<TopicIdPartition> changed = new LinkedHashSet<>();
-    /** Partitions for which the leader must hear from this broker often, see {@link #isSettled}. */
-    private final Set<TopicIdPartition> unsettled = new HashSet<>();
+    private final List<FollowedPartition> changed = new ArrayList<>();
+    /** For how many partitions the leader must hear from this broker often, see {@link #isSettled}. */
+    private int unsettled;
     /** What the leader is asked for, by the last request or an earlier one of the session. */
     private final Map<PartitionId, FollowedPartition> asked = new HashMap<>();
 
@@ -41,13 +38,12 @@ final class CopiedPartitions {
     }
 
     void add(FollowedPartition copy) {
-        copies.put(copy.partition.id(), copy);
-        changed.add(copy.partition.id());
+        mark(copies.put(copy.partition.id(), copy));
+        mark(copy);
     }
 
     void remove(TopicIdPartition partition) {
-        copies.remove(partition);
-        changed.add(partition);
+        mark(copies.remove(partition));
     }
 
     /** Forgets the copies. A response that is under way still finds those that were asked for. */
@@ -56,7 +52,15 @@ final class CopiedPartitions {
     }
 
     void markChanged(TopicIdPartition partition) {
-        changed.add(partition);
+        mark(copies.get(partition));
+    }
+
+    /** Does nothing for null. */
+    private void mark(FollowedPartition copy) {
+        if (copy != null && !copy.changed) {
+            copy.changed = true;
+            changed.add(copy);
+        }
     }
 
     boolean isCopying(Partition partition, int leaderEpoch) {
@@ -96,53 +100,60 @@ final class CopiedPartitions {
         return asked.isEmpty();
     }
 
-    /** Valid only directly after {@link #lookAtChanged}. */
+    /** Valid only directly after {@link #fill}. */
     boolean isAnyThrottled() {
         return !changed.isEmpty();
     }
 
     boolean areAllSettled() {
-        return unsettled.isEmpty();
+        return unsettled == 0;
     }
 
-    /**
-     * The states to tell the leader; empty for a partition that is not copied now. Afterwards only throttled partitions are
-     * marked as changed.
-     */
-    Map<TopicIdPartition, Optional<FetchPartition>> lookAtChanged(boolean isNewSession) {
-        if (isNewSession) {
+    /** Tells the leader what has changed. Afterwards only throttled partitions are marked as changed. */
+    void fill(FetchRequest request, FollowerSession session) {
+        if (session.isNew()) {
             asked.clear();
-            changed.addAll(copies.keySet());
+            copies.values().forEach(this::mark);
         }
-        var states = new LinkedHashMap<TopicIdPartition, Optional<FetchPartition>>();
-        var throttled = new ArrayList<TopicIdPartition>();
-        for (var id : changed) {
-            var copy = copies.get(id);
-            if (copy != null && !copy.paused && !copy.stalled && !isReady(copy.partition)) {
-                copy.paused = true;
-                awaitReady.accept(copy);
-            }
-            boolean mayCopy = copy != null && !copy.paused && !copy.stalled && !copy.partition.isOffline();
-            boolean isThrottled = mayCopy && isThrottled(copy);
-            if (mayCopy && !isSettled(copy)) {
-                unsettled.add(id);
-            } else {
-                unsettled.remove(id);
-            }
-            if (mayCopy && !isThrottled) {
-                asked.put(PartitionId.of(id), copy);
-                states.put(id, Optional.of(state(copy)));
-            } else {
-                asked.remove(PartitionId.of(id));
-                states.put(id, Optional.empty());
-            }
-            if (isThrottled) {
-                throttled.add(id);
+        var changes = session.changesOf(request);
+        int throttled = 0;
+        for (int i = 0; i < changed.size(); i++) {
+            var copy = changed.get(i);
+            copy.changed = tell(copy, changes);
+            if (copy.changed) {
+                changed.set(throttled++, copy);
             }
         }
-        changed.clear();
-        changed.addAll(throttled);
-        return states;
+        while (changed.size() > throttled) {
+            changed.remove(changed.size() - 1);
+        }
+    }
+
+    /** Returns whether the throttle keeps the partition out of the request. */
+    private boolean tell(FollowedPartition copy, FollowerSession.SessionChanges changes) {
+        var current = copies.get(copy.partition.id());
+        boolean isWanted = copy == current && !copy.paused && !copy.stalled;
+        if (isWanted && !isReady(copy.partition)) {
+            isWanted = false;
+            copy.paused = true;
+            awaitReady.accept(copy);
+        }
+        boolean mayCopy = isWanted && !copy.partition.isOffline();
+        boolean isThrottled = mayCopy && isThrottled(copy);
+        if (copy.unsettled != (mayCopy && !isSettled(copy))) {
+            copy.unsettled = !copy.unsettled;
+            unsettled += copy.unsettled ? 1 : -1;
+        }
+        // A copy that has replaced this one is marked too, and speaks for the partition.
+        boolean isReplaced = current != null && current != copy;
+        if (mayCopy && !isThrottled) {
+            asked.put(copy.place, copy);
+            changes.ask(copy.partition.id(), state(copy));
+        } else if (!isReplaced) {
+            asked.remove(copy.place);
+            changes.forget(copy.partition.id());
+        }
+        return isThrottled;
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.record.RecordBatch;
+import io.barnabas.protocol.wire.WireReader;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -85,7 +86,8 @@ final class CopyWriter {
 
     private void append(FollowedPartition copy, PartitionData data, Runnable finished) {
         var fetched = data.records();
-        var records = wholeBatches(fetched == null ? ByteBuffer.allocate(0) : fetched.buffer());
+        var records =
+                fetched == null || fetched.sizeBytes() == 0 ? WireReader.NO_BUFFER : wholeBatches(fetched.buffer());
         copy.highWatermark = data.highWatermark();
         throttle.count(copy.partition.name(), records.remaining());
         var log = copy.partition.log().view();

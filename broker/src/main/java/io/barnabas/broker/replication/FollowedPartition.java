@@ -1,11 +1,20 @@
 package io.barnabas.broker.replication;
 
 import io.barnabas.broker.partition.Partition;
+import io.barnabas.protocol.PartitionId;
 
 /** A partition that is copied during one leader epoch. Its {@link ReplicaFetcher} guards the flags. */
 final class FollowedPartition {
     final Partition partition;
     final int leaderEpoch;
+    /** How responses name the partition. */
+    final PartitionId place;
+    /** Whether {@link CopiedPartitions} must look at it before the next request. */
+    boolean changed;
+    /** Whether {@link CopiedPartitions} counts it as unsettled. */
+    boolean unsettled;
+    /** The number of the last response that had this partition. */
+    long lastResponse;
     /** Whether the partition is left out of requests, because of an error. */
     boolean paused;
     /** Whether it is left out of requests, because its part of an earlier response is not written yet. */
@@ -17,6 +26,7 @@ final class FollowedPartition {
 
     FollowedPartition(Partition partition, int leaderEpoch) {
         this.partition = partition;
+        this.place = PartitionId.of(partition.id());
         this.leaderEpoch = leaderEpoch;
     }
 

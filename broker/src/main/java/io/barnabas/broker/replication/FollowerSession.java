@@ -25,7 +25,11 @@ public final class FollowerSession {
     private int epoch;
 
     /** The topics of an old source of a mirror all have the id zero. */
-    private record Topic(Uuid id, String name) {}
+    private record Topic(Uuid id, String name) {
+        static Topic of(TopicIdPartition partition) {
+            return new Topic(partition.topicId(), partition.topic());
+        }
+    }
 
     /** Whether the next request starts a new session, and so must name all partitions. */
     public boolean isNew() {
@@ -38,24 +42,59 @@ public final class FollowerSession {
      * @param changed those whose state may have changed since the last request; empty for one that is not wanted now
      */
     public void fill(FetchRequest request, Map<TopicIdPartition, Optional<FetchPartition>> changed) {
-        request.sessionId(id).sessionEpoch(epoch);
-        var topics = new HashMap<Topic, FetchTopic>();
-        var forgotten = new HashMap<Topic, ForgottenTopic>();
-        changed.forEach((partition, state) -> {
-            var key = new Topic(partition.topicId(), partition.topic());
-            if (state.isEmpty()) {
-                if (known.remove(partition) != null) {
-                    forgotten
-                            .computeIfAbsent(key, absent -> forgottenTopic(request, partition))
-                            .partitions()
-                            .add(partition.partition());
-                }
-            } else if (!state.get().equals(known.put(partition, state.get()))) {
-                topics.computeIfAbsent(key, absent -> topic(request, partition))
-                        .partitions()
-                        .add(state.get());
+        var changes = changesOf(request);
+        changed.forEach((partition, state) ->
+                state.ifPresentOrElse(wanted -> changes.ask(partition, wanted), () -> changes.forget(partition)));
+    }
+
+    /** Like {@link #fill}, for one partition after the other. */
+    SessionChanges changesOf(FetchRequest request) {
+        return new SessionChanges(request.sessionId(id).sessionEpoch(epoch));
+    }
+
+    /** What one request changes in the session. It must not both ask for a partition and forget it. */
+    final class SessionChanges {
+        private final FetchRequest request;
+        // Null until they are needed. Most requests have one topic, and forget nothing.
+        private FetchTopic first;
+        private Map<Topic, FetchTopic> others;
+        private Map<Topic, ForgottenTopic> forgotten;
+
+        private SessionChanges(FetchRequest request) {
+            this.request = request;
+        }
+
+        void ask(TopicIdPartition partition, FetchPartition state) {
+            if (!state.equals(known.put(partition, state))) {
+                topicOf(partition).partitions().add(state);
             }
-        });
+        }
+
+        private FetchTopic topicOf(TopicIdPartition partition) {
+            if (first == null) {
+                first = topic(request, partition);
+            }
+            if (first.topicId().equals(partition.topicId()) && first.topic().equals(partition.topic())) {
+                return first;
+            }
+            if (others == null) {
+                others = new HashMap<>();
+            }
+            return others.computeIfAbsent(Topic.of(partition), absent -> topic(request, partition));
+        }
+
+        void forget(TopicIdPartition partition) {
+            if (known.remove(partition) == null) {
+                return;
+            }
+            if (forgotten == null) {
+                forgotten = new HashMap<>();
+            }
+            forgotten
+                    .computeIfAbsent(Topic.of(partition), absent -> forgottenTopic(request, partition))
+                    .partitions()
+                    .add(partition.partition());
+        }
     }
 
     private static FetchTopic topic(FetchRequest request, TopicIdPartition partition) {

@@ -1,6 +1,5 @@
 package io.barnabas.broker.replication;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
@@ -224,13 +223,13 @@ final class ReplicaFetcher {
                 brokerEpoch = settings.brokerEpoch().getAsLong();
                 session.end();
             }
-            var states = partitions.lookAtChanged(session.isNew());
+            request = request();
+            partitions.fill(request, session);
             if (partitions.isNoneAsked()) {
                 session.end();
                 sleepIfThrottled();
                 return;
             }
-            request = request();
             if (partitions.isAnyThrottled()) {
                 // The throttled partitions must not wait for new records of the others.
                 request.maxWaitMs(throttlePauseMs(settings.maxWaitMs()));
@@ -238,7 +237,6 @@ final class ReplicaFetcher {
                 // Without a session, the leader would not end the wait when it deletes records.
                 request.maxWaitMs(settings.quietWaitMs());
             }
-            session.fill(request, states);
             round = new FetchRound();
             underWay = round;
         }
@@ -300,7 +298,6 @@ final class ReplicaFetcher {
             refused(error.toString(), isSessionError(error));
             return CompletableFuture.completedFuture(null);
         }
-        var parts = new ArrayList<Runnable>();
         synchronized (this) {
             session.answered(response);
             responses++;
@@ -312,21 +309,23 @@ final class ReplicaFetcher {
                 for (var data : topic.partitions()) {
                     // What was asked for: another copy may have taken its place meanwhile, in a new leader epoch.
                     var copy = partitions.askedAt(new PartitionId(topic.topicId(), data.partitionIndex()));
-                    if (copy != null && round.add(copy, data)) {
-                        count(
-                                copy.partition,
-                                data.records() == null ? 0 : data.records().sizeBytes());
-                        Runnable take = () -> writer.take(copy, data, () -> taken(copy, round));
-                        parts.add(() -> copy.partition.worker().execute(take));
+                    if (copy != null && copy.lastResponse != responses) {
+                        copy.lastResponse = responses;
+                        int sizeBytes =
+                                data.records() == null ? 0 : data.records().sizeBytes();
+                        round.add(copy, data, sizeBytes);
+                        count(copy.partition, sizeBytes);
                     }
                 }
             }
-            if (parts.isEmpty()) {
+            if (round.parts.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
             checkWritesAfter(patience.waitMs(), round);
         }
-        parts.forEach(Runnable::run);
+        for (var part : round.parts) {
+            part.copy.partition.worker().execute(() -> writer.take(part.copy, part.data, () -> taken(part, round)));
+        }
         return round.written;
     }
 
@@ -343,17 +342,18 @@ final class ReplicaFetcher {
     }
 
     /** Called on the worker of a partition, when that no longer needs its part of the response. */
-    private void taken(FollowedPartition copy, FetchRound round) {
+    private void taken(FetchRound.ResponsePart part, FetchRound round) {
+        var copy = part.copy;
         boolean wasStalled;
         boolean isLast;
         synchronized (this) {
-            if (!round.unwritten.remove(copy)) {
+            if (!round.finish(part)) {
                 return;
             }
             partitions.markChanged(copy.partition.id());
             wasStalled = copy.stalled;
             copy.stalled = false;
-            isLast = round.unwritten.isEmpty();
+            isLast = round.unwritten == 0;
             if (isLast) {
                 round.check.cancel();
             }
@@ -375,17 +375,18 @@ final class ReplicaFetcher {
      */
     private void leaveBehind(FetchRound round) {
         synchronized (this) {
-            if (round.unwritten.isEmpty() || closed) {
+            if (round.unwritten == 0 || closed) {
                 return;
             }
             patience.unwrittenAfter(round.checkAtMs);
             // Also once it is left behind, to learn how long the stall lasts.
             checkWritesAfter(WriteStallTimeout.STALL_MS, round);
-            boolean othersWait = underWay == round && !partitions.areAllAmong(round.unwritten);
+            var unwritten = round.unwrittenCopies();
+            boolean othersWait = underWay == round && !partitions.areAllAmong(unwritten);
             if (!othersWait || !held.tryHold(round.sizeBytes)) {
                 return;
             }
-            for (var copy : round.unwritten) {
+            for (var copy : unwritten) {
                 copy.stalled = true;
                 partitions.markChanged(copy.partition.id());
             }
