@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.partition.Waiters;
@@ -25,7 +24,7 @@ import io.barnabas.storage.runtime.Clock;
  * no thread: it has a ticket at each partition, and one deadline. In a session, {@link ChangedPartitions} has the
  * tickets.
  */
-final class FetchCall implements Waiters.Waiter {
+final class FetchCall implements Waiters.Waiter, Runnable {
     private static final short FIRST_LEADER_HINT_VERSION = 16;
     private static final short LAST_WITHOUT_STORAGE_ERROR_VERSION = 5;
 
@@ -40,6 +39,10 @@ final class FetchCall implements Waiters.Waiter {
     private final CompletableFuture<FetchResponse> answer = new CompletableFuture<>();
     private final AtomicLong missingBytes = new AtomicLong();
     private List<Ticket> tickets = List.of();
+    private Timer timer;
+    /** Whether the first pass has found too little. */
+    private boolean parked;
+
     private Timer.Deadline deadline;
     private boolean expired;
     /** Whether a thread of a log directory reads for this request. No other read begins meanwhile. */
@@ -70,38 +73,49 @@ final class FetchCall implements Waiters.Waiter {
         return answer;
     }
 
-    void start(Timer timer) {
-        runStep(() -> read(fetched -> begin(fetched, timer)));
+    void start(Timer newTimer) {
+        timer = newTimer;
+        run();
+    }
+
+    /** Reads, unless that is under way or no longer needed. */
+    @Override
+    public void run() {
+        try {
+            readAgain();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
     }
 
     /** Reads the logs, with the threads of their directories if necessary. The next step runs on this thread. */
-    private void read(Consumer<List<FetchedPartition>> next) {
+    private void read() {
         var targets = scope.toRead(context, limits.fetcher(), reader, clock.nanoTime());
         var pass = new FetchPass(context, targets, limits, mayWait(), reader, clock);
         var directory = pass.readOn(coldReads);
         if (directory.isEmpty()) {
-            next.accept(pass.found());
+            respondOrWait(pass.found());
             return;
         }
         readsCold = true;
         try {
-            coldReads.threads(directory.get()).execute(() -> readCold(pass, directory.get(), next));
+            coldReads.threads(directory.get()).execute(() -> readCold(pass, directory.get()));
         } catch (RuntimeException | Error e) {
             pass.drop();
             throw e;
         }
     }
 
-    private void readCold(FetchPass pass, LogDirectory directory, Consumer<List<FetchedPartition>> next) {
+    private void readCold(FetchPass pass, LogDirectory directory) {
         try {
             var other = pass.readOnIn(directory, coldReads);
             if (other.isEmpty()) {
                 context.thread().execute(() -> {
                     readsCold = false;
-                    runStep(() -> next.accept(pass.found()));
+                    runStep(() -> respondOrWait(pass.found()));
                 });
             } else {
-                coldReads.threads(other.get()).execute(() -> readCold(pass, other.get(), next));
+                coldReads.threads(other.get()).execute(() -> readCold(pass, other.get()));
             }
         } catch (RuntimeException | Error e) {
             pass.drop();
@@ -131,11 +145,18 @@ final class FetchCall implements Waiters.Waiter {
         return limits.maxWaitMs() > 0 && !expired;
     }
 
-    private void begin(List<FetchedPartition> fetched, Timer timer) {
+    private void respondOrWait(List<FetchedPartition> fetched) {
         if (!mayWait() || satisfied(fetched)) {
             respond(fetched);
-            return;
+        } else if (parked) {
+            waitOn(fetched);
+        } else {
+            beginWait(fetched);
         }
+    }
+
+    private void beginWait(List<FetchedPartition> fetched) {
+        parked = true;
         park(fetched);
         if (grownSince(fetched)) {
             readAgain();
@@ -214,24 +235,20 @@ final class FetchCall implements Waiters.Waiter {
                 };
         long before = missingBytes.getAndAdd(-newBytes);
         if (before > 0 && before <= newBytes) {
-            context.thread().execute(() -> runStep(this::readAgain));
+            context.thread().execute(this);
         }
     }
 
     private void readAgain() {
         if (!answered && !readsCold) {
-            read(this::respondOrWaitOn);
+            read();
         }
     }
 
-    private void respondOrWaitOn(List<FetchedPartition> fetched) {
-        if (!mayWait() || satisfied(fetched)) {
-            respond(fetched);
-            return;
-        }
+    private void waitOn(List<FetchedPartition> fetched) {
         expect(fetched);
         if (grownSince(fetched)) {
-            context.thread().execute(() -> runStep(this::readAgain));
+            context.thread().execute(this);
         }
     }
 
@@ -289,7 +306,9 @@ final class FetchCall implements Waiters.Waiter {
                 scope.session().stopsWaiting(this);
             }
         }
-        tickets.forEach(Ticket::cancel);
+        for (int i = 0; i < tickets.size(); i++) {
+            tickets.get(i).cancel();
+        }
         if (scope.session() != null) {
             scope.session().changed().stopWaking(this);
         }

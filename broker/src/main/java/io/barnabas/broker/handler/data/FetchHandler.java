@@ -55,6 +55,7 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
     private final Partitions partitions;
     private final FetchReader reader;
     private final FetchSessions sessions;
+    private final ImplicitSessions implicitSessions;
     private final Cluster cluster;
     private final Timer timer;
     private final Clock clock;
@@ -83,6 +84,7 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
         this.partitions = partitions;
         this.reader = new FetchReader(partitions, cluster, nearest, throttle);
         this.sessions = sessions;
+        this.implicitSessions = new ImplicitSessions(sessions);
         this.cluster = cluster;
         this.timer = timer;
         this.clock = clock;
@@ -101,7 +103,13 @@ public final class FetchHandler extends AbstractHandler<FetchRequest> {
         if (incarnations.isOther(request, cluster.brokerId(), cluster.image())) {
             return CompletableFuture.completedFuture(refuse(request));
         }
-        var scope = FetchScope.of(request, version, fetcher, sessions, clock.nowMs());
+        var implicit = implicitSessions.acquire(context.connection(), request, fetcher);
+        var scope = implicit != null
+                ? implicit.update(
+                        request,
+                        FetchScope.hasTopicIds(version),
+                        cluster.image().index())
+                : FetchScope.of(request, version, fetcher, sessions, clock.nowMs());
         int most = Math.min(request.maxBytes(), maxBytes);
         if (!fetcher.isFollower()) {
             most = Math.min(most, context.connection().quotas().maxFetchBytes(context));

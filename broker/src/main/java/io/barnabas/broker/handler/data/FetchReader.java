@@ -214,7 +214,7 @@ final class FetchReader {
     private static FetchedPartition atEnd(
             FetchTarget target, Partition partition, LogView view, ReadIsolation isolation) {
         var earlier = target.atEnd();
-        if (earlier != null && earlier.partition() == partition && earlier.describes(view)) {
+        if (earlier != null && earlier.partition() == partition && earlier.describes(view, isolation)) {
             return earlier;
         }
         var data = data(target, view)

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
 
 import io.barnabas.broker.handler.data.FetchTarget.Key;
 import io.barnabas.broker.partition.Waiters.Waiter;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.protocol.ErrorCode;
-import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.wire.WireWriter;
@@ -20,13 +20,15 @@ import io.barnabas.protocol.wire.WireWriter;
  * existing one that gets an incremental response.
  *
  * @param targets empty for an incremental request, see {@link #toRead}
- * @param session the session of an incremental response; null otherwise
+ * @param session the session of an incremental response, or that of {@code implicit}; null otherwise
+ * @param implicit null unless the client does not know of the session, and gets a full response
  * @param creates true if a session is to be created from this full request
  * @param error the session error to respond with; there are no targets then
  */
 record FetchScope(
         List<FetchTarget> targets,
         FetchSession session,
+        ImplicitSession implicit,
         int epochAfter,
         boolean creates,
         boolean usesTopicIds,
@@ -35,16 +37,26 @@ record FetchScope(
     private static final int FINAL_EPOCH = -1;
     private static final short FIRST_TOPIC_ID_VERSION = 13;
 
+    static boolean hasTopicIds(short version) {
+        return version >= FIRST_TOPIC_ID_VERSION;
+    }
+
+    /** Whether a request neither begins, continues nor ends a session. */
+    static boolean isWithoutSession(FetchRequest request) {
+        return request.sessionEpoch() == FINAL_EPOCH && request.sessionId() == FetchSessions.NONE;
+    }
+
     /** Finds the session that a request names and updates it with the request, or refuses the request. */
     static FetchScope of(FetchRequest request, short version, Fetcher fetcher, FetchSessions sessions, long nowMs) {
-        boolean usesTopicIds = version >= FIRST_TOPIC_ID_VERSION;
+        boolean usesTopicIds = hasTopicIds(version);
         int epoch = request.sessionEpoch();
         if (epoch == INITIAL_EPOCH || epoch == FINAL_EPOCH) {
             if (request.sessionId() != FetchSessions.NONE && sessions.find(request.sessionId(), fetcher) != null) {
                 sessions.remove(request.sessionId());
             }
             boolean creates = epoch == INITIAL_EPOCH && version >= 7;
-            return new FetchScope(requested(request, usesTopicIds), null, 0, creates, usesTopicIds, ErrorCode.NONE);
+            return new FetchScope(
+                    requested(request, usesTopicIds), null, null, 0, creates, usesTopicIds, ErrorCode.NONE);
         }
         FetchSession session = sessions.find(request.sessionId(), fetcher);
         if (session == null) {
@@ -61,20 +73,20 @@ record FetchScope(
             update(session, request);
             if (session.size() == 0) {
                 sessions.remove(session.id());
-                return new FetchScope(List.of(), null, 0, false, usesTopicIds, ErrorCode.NONE);
+                return new FetchScope(List.of(), null, null, 0, false, usesTopicIds, ErrorCode.NONE);
             }
             if (session.weight() != weightBefore && !sessions.recount(session)) {
                 sessions.remove(session.id());
                 return refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
             }
             session.used(nowMs);
-            return new FetchScope(List.of(), session, session.epoch(), false, usesTopicIds, ErrorCode.NONE);
+            return new FetchScope(List.of(), session, null, session.epoch(), false, usesTopicIds, ErrorCode.NONE);
         }
     }
 
     /** The partitions that {@link #of} may return. The session stays as it is. */
     static List<FetchTarget> foreseen(FetchRequest request, short version, Fetcher fetcher, FetchSessions sessions) {
-        var targets = requested(request, version >= FIRST_TOPIC_ID_VERSION);
+        var targets = requested(request, hasTopicIds(version));
         var session = request.sessionEpoch() > INITIAL_EPOCH ? sessions.find(request.sessionId(), fetcher) : null;
         if (session != null) {
             synchronized (session) {
@@ -85,7 +97,7 @@ record FetchScope(
     }
 
     private static FetchScope refused(ErrorCode error) {
-        return new FetchScope(List.of(), null, 0, false, false, error);
+        return new FetchScope(List.of(), null, null, 0, false, false, error);
     }
 
     /** If the request names a partition twice, the last entry counts. */
@@ -97,7 +109,7 @@ record FetchScope(
         var targets = new ArrayList<FetchTarget>(count);
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
-                var key = key(usesTopicIds, topic.topicId(), topic.topic(), partition.partition());
+                var key = Key.of(usesTopicIds, topic.topicId(), topic.topic(), partition.partition());
                 targets.add(new FetchTarget(key, key.topic()).asked(partition));
             }
         }
@@ -125,7 +137,7 @@ record FetchScope(
     private static void update(FetchSession session, FetchRequest request) {
         for (var topic : request.topics()) {
             for (var partition : topic.partitions()) {
-                var key = key(session.usesTopicIds(), topic.topicId(), topic.topic(), partition.partition());
+                var key = Key.of(session.usesTopicIds(), topic.topicId(), topic.topic(), partition.partition());
                 FetchTarget known = session.find(key);
                 if (known == null) {
                     session.add(new FetchTarget(key, key.topic()).asked(partition));
@@ -136,13 +148,9 @@ record FetchScope(
         }
         for (var topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
-                session.forget(key(session.usesTopicIds(), topic.topicId(), topic.topic(), partition));
+                session.forget(Key.of(session.usesTopicIds(), topic.topicId(), topic.topic(), partition));
             }
         }
-    }
-
-    private static Key key(boolean usesTopicIds, Uuid id, String name, int partition) {
-        return usesTopicIds ? new Key(id, null, partition) : new Key(Uuid.ZERO, name, partition);
     }
 
     boolean usesSessionOfFollower() {
@@ -189,7 +197,7 @@ record FetchScope(
         }
         if (session != null) {
             session.countIdle();
-            return incrementalAnswer(fetched);
+            return implicit == null ? incrementalAnswer(fetched) : implicitAnswer(fetched);
         }
         int sessionId = FetchSessions.NONE;
         if (creates) {
@@ -204,14 +212,16 @@ record FetchScope(
     /** The size that {@link #answer} would have, as Kafka counts it for quotas. The session stays as it is. */
     int answerBytes(List<FetchedPartition> fetched, short version) {
         var included = fetched;
-        if (session != null) {
+        if (isIncremental()) {
             synchronized (session) {
                 included =
                         fetched.stream().filter(one -> one.target().isNews(one)).toList();
             }
         }
         var writer = new WireWriter();
-        new FetchResponse().responses(byTopic(included)).write(writer, version);
+        var response =
+                implicit == null ? new FetchResponse().responses(byTopic(included)) : implicit.responseWith(fetched);
+        response.write(writer, version);
         return Integer.BYTES + writer.sizeBytes();
     }
 
@@ -220,8 +230,24 @@ record FetchScope(
      * existing one remembers nothing as sent, so that the next response has all that this one would have had.
      */
     FetchResponse emptyAnswer(List<FetchedPartition> fetched) {
-        fetched.forEach(FetchedPartition::drop);
-        return session == null ? new FetchResponse().errorCode(error.code()) : incrementalAnswer(List.of());
+        for (var one : fetched) {
+            one.drop();
+            one.target().atEnd(null);
+        }
+        if (implicit != null) {
+            implicit.answered(List.of());
+        }
+        return !isIncremental() ? new FetchResponse().errorCode(error.code()) : incrementalAnswer(List.of());
+    }
+
+    private boolean isIncremental() {
+        return session != null && implicit == null;
+    }
+
+    private FetchResponse implicitAnswer(List<FetchedPartition> fetched) {
+        var response = implicit.responseWith(fetched);
+        implicit.answered(fetched);
+        return response;
     }
 
     private FetchResponse incrementalAnswer(List<FetchedPartition> fetched) {
@@ -243,20 +269,26 @@ record FetchScope(
         }
     }
 
-    /** Consecutive partitions of the same topic share one entry. */
     private static List<FetchResponse.FetchableTopicResponse> byTopic(List<FetchedPartition> fetched) {
+        var all = new FetchResponse.PartitionData[fetched.size()];
+        for (int i = 0; i < all.length; i++) {
+            all[i] = fetched.get(i).data();
+        }
+        return byTopic(all, i -> fetched.get(i).target());
+    }
+
+    /** Consecutive partitions of the same topic share one entry. */
+    static List<FetchResponse.FetchableTopicResponse> byTopic(
+            FetchResponse.PartitionData[] all, IntFunction<FetchTarget> targetAt) {
         var topics = new ArrayList<FetchResponse.FetchableTopicResponse>(1);
-        int next = 0;
-        while (next < fetched.size()) {
-            var first = fetched.get(next).target();
-            int end = next + 1;
-            while (end < fetched.size() && sameTopic(first, fetched.get(end).target())) {
+        int end = 0;
+        while (end < all.length) {
+            int start = end++;
+            var first = targetAt.apply(start);
+            while (end < all.length && sameTopic(first, targetAt.apply(end))) {
                 end++;
             }
-            var partitions = new ArrayList<FetchResponse.PartitionData>(end - next);
-            while (next < end) {
-                partitions.add(fetched.get(next++).data());
-            }
+            var partitions = Arrays.asList(end - start == all.length ? all : Arrays.copyOfRange(all, start, end));
             topics.add(new FetchResponse.FetchableTopicResponse()
                     .topic(first.topic() == null ? "" : first.topic())
                     .topicId(first.topicId())

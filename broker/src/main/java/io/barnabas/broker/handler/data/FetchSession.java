@@ -97,7 +97,9 @@ final class FetchSession {
             idle.allAreRead(fetcher, nowNs);
         }
         var taken = changed.take();
-        taken.forEach(idle::remove);
+        for (int i = 0; i < taken.size(); i++) {
+            idle.remove(taken.get(i));
+        }
         taken.sort(IN_TURN);
         return taken;
     }
@@ -137,7 +139,10 @@ final class FetchSession {
 
     /** A client may name topics that do not exist, with up to 32,767 characters. */
     static int weightOf(FetchTarget target) {
-        var name = target.key().topic();
+        return weightOfName(target.key().topic());
+    }
+
+    static int weightOfName(String name) {
         return name == null ? 1 : 1 + name.length() / NAME_CHARS_PER_PARTITION;
     }
 
@@ -175,10 +180,20 @@ final class FetchSession {
         targets.put(target.key(), target);
         weight += weightOf(target);
         asked(target);
-        target.watch().turn = nextTurn++;
+        moveToEnd(target);
         if (isClosed) {
             changed.forget(target);
         }
+    }
+
+    /** A consumer's fetch reads this partition after all others. */
+    void moveToEnd(FetchTarget target) {
+        target.watch().turn = nextTurn++;
+    }
+
+    /** Higher than the turn of each partition. */
+    long nextTurn() {
+        return nextTurn;
     }
 
     /** The client has named the partition in a request. */
@@ -236,11 +251,12 @@ final class FetchSession {
 
     /** The response to the client contains what was read of this partition. */
     void answered(FetchedPartition fetched) {
+        fetched.target().atEnd(null);
         boolean isIdle = changed.answered(fetched);
         if (isIdle && !isOfFollower()) {
             idle.add(fetched);
         } else if (fetched.sizeBytes() > 0) {
-            fetched.target().watch().turn = nextTurn++;
+            moveToEnd(fetched.target());
         }
     }
 }

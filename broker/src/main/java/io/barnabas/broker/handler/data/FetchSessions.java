@@ -46,7 +46,7 @@ public final class FetchSessions implements MetricSource {
     private final EvictingPool<Integer> slotHolders = new EvictingPool<>(Long.MAX_VALUE);
     private final EvictingPool<Integer> partitionHolders = new EvictingPool<>(Long.MAX_VALUE);
     /** The number of partitions in all sessions, without those that followers can copy. */
-    private long partitions;
+    private volatile long partitions;
 
     private final LongAdder evictions = new LongAdder();
 
@@ -88,7 +88,7 @@ public final class FetchSessions implements MetricSource {
         return take(id);
     }
 
-    private FetchSession take(int id) {
+    private synchronized FetchSession take(int id) {
         var removed = byUse.remove(id);
         if (removed != null) {
             partitions -= removed.counted(0);
@@ -184,6 +184,11 @@ public final class FetchSessions implements MetricSource {
             ofFollowers.put(fetcher.followerKey(), id);
         }
         return id;
+    }
+
+    /** For how many more partitions there is memory. Needs no lock. */
+    long freePartitions() {
+        return Math.max(0, maxPartitions - partitions);
     }
 
     private boolean hasRoomFor(int more) {

@@ -6,6 +6,7 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.Uuid;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
+import io.barnabas.protocol.message.FetchRequest.FetchTopic;
 
 /**
  * One partition that a client fetches, with the offsets from the last response to the client. If it belongs to a
@@ -21,6 +22,9 @@ final class FetchTarget {
     private int lastFetchedEpoch;
     /** Null unless the target belongs to a session. */
     private ChangedPartitions.Watch watch;
+
+    /** That of the replica; null until one was found. */
+    private TopicPartition name;
 
     private FetchedPartition atEnd;
 
@@ -46,6 +50,15 @@ final class FetchTarget {
         return this;
     }
 
+    /** Whether {@link #asked} would change nothing. */
+    boolean isAsked(FetchPartition partition) {
+        return offset == partition.fetchOffset()
+                && logStartOffset == partition.logStartOffset()
+                && maxBytes == partition.partitionMaxBytes()
+                && leaderEpoch == partition.currentLeaderEpoch()
+                && lastFetchedEpoch == partition.lastFetchedEpoch();
+    }
+
     Key key() {
         return key;
     }
@@ -64,15 +77,14 @@ final class FetchTarget {
         return atEnd;
     }
 
-    /** A session keeps no result, because it would outlive its request. */
+    /** A session sets null when the request ends, because the result would keep a deleted replica in memory. */
     void atEnd(FetchedPartition fetched) {
-        if (watch == null) {
-            atEnd = fetched;
-        }
+        atEnd = fetched;
     }
 
     /** The log of this replica is about to be read. */
     void found(Partition replica) {
+        name = replica.name();
         if (watch != null) {
             watch.follow(replica.waiters());
         }
@@ -97,7 +109,7 @@ final class FetchTarget {
 
     /** Precondition: the topic is known. */
     TopicPartition name() {
-        return atEnd != null ? atEnd.partition().name() : new TopicPartition(topic, key.partition);
+        return name != null ? name : new TopicPartition(topic, key.partition);
     }
 
     long offset() {
@@ -158,6 +170,18 @@ final class FetchTarget {
      * @param topic null from v13 on
      */
     record Key(Uuid topicId, String topic, int partition) implements Comparable<Key> {
+        static Key of(boolean usesTopicIds, Uuid id, String name, int partition) {
+            return usesTopicIds ? new Key(id, null, partition) : new Key(Uuid.ZERO, name, partition);
+        }
+
+        /** Whether {@link #of} would return an equal key. */
+        boolean is(boolean usesTopicIds, FetchTopic asked, int number) {
+            return partition == number
+                    && (usesTopicIds
+                            ? topic == null && topicId.equals(asked.topicId())
+                            : asked.topic().equals(topic));
+        }
+
         /** Keeps a hash map fast if a client sends partitions with equal hash codes. */
         @Override
         public int compareTo(Key other) {

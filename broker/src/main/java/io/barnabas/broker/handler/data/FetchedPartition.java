@@ -5,6 +5,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.wire.Chunk;
 import io.barnabas.storage.log.LogView;
+import io.barnabas.storage.log.ReadIsolation;
 
 /**
  * The result of reading one partition.
@@ -54,9 +55,11 @@ record FetchedPartition(FetchTarget target, Partition partition, PartitionData d
         return !failed() && !diverges() && !redirects() && sizeBytes() == 0 && seenEndOffset == target.offset();
     }
 
-    /** Whether the response has the offsets of this view. */
-    boolean describes(LogView view) {
-        return highWatermark() == view.highWatermark()
+    /** Whether a read at the end of this view would have the same result. */
+    boolean describes(LogView view, ReadIsolation isolation) {
+        return seenEndOffset == FetchReader.end(view, isolation)
+                && (data.abortedTransactions() != null) == (isolation == ReadIsolation.COMMITTED)
+                && highWatermark() == view.highWatermark()
                 && data.lastStableOffset() == view.lastStableOffset()
                 && logStartOffset() == view.logStartOffset();
     }

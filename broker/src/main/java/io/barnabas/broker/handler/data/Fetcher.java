@@ -50,7 +50,9 @@ record Fetcher(
 
     /** Only one of the two fields is in a request, depending on its version. The other one is −1. */
     private static int brokerOf(FetchRequest request) {
-        return Math.max(request.replicaId(), request.replicaState().replicaId());
+        return request.hasReplicaState()
+                ? Math.max(request.replicaId(), request.replicaState().replicaId())
+                : request.replicaId();
     }
 
     /** Identifies the follower, and which of its fetchers has sent the request. */

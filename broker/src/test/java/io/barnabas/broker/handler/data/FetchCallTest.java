@@ -128,7 +128,7 @@ class FetchCallTest {
         var sessions = new FetchSessions(10, broker -> 0, Uuid::random);
         var call = new FetchCall(
                 new RequestContext(connection, ApiKey.FETCH, (short) 11, 1, "client"),
-                new FetchScope(new Targets(), session, 1, false, false, ErrorCode.NONE),
+                new FetchScope(new Targets(), session, null, 1, false, false, ErrorCode.NONE),
                 new FetchLimits(500, minBytes, 1_000, new Fetcher(-1, -1, true, "", isolation, "User:alice")),
                 new FetchReader(partitions, cluster, NearestReplicas.NONE, new ReplicationThrottle(Clock.SYSTEM)),
                 ColdReads.of(logs.directories(), name -> threads::add, Clock.SYSTEM),

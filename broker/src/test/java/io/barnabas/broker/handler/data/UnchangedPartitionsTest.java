@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -67,9 +68,10 @@ class UnchangedPartitionsTest {
     private final LogStore logs = LogStore.open(
             LogStoreConfig.builder(List.of(Path.of("/data")), 1, "cluster").build(), new SimulatedDisk(), clock);
     private final Partitions partitions = new Partitions(TestWorkers.of(logs, threads::add), logs, telemetry);
+    private final FetchSessions sessions = new FetchSessions(10, 3 * COUNT, broker -> 0, Uuid::random);
     private final FetchHandler handler = new FetchHandler(
             partitions,
-            new FetchSessions(10, broker -> 0, Uuid::random),
+            sessions,
             new Cluster(1, "cluster", () -> CompletableFuture.completedFuture(null), partitions::isOffline),
             NearestReplicas.NONE,
             new ReplicationThrottle(clock),
@@ -275,6 +277,92 @@ class UnchangedPartitionsTest {
         assertTrue(bytes <= 300, bytes + " bytes");
     }
 
+    @Test
+    void aRepeatedRequestReadsOnlyWhatHasChangedInAnyOrder() {
+        fetch(connection, forAll());
+        var rotated = forAll();
+        Collections.rotate(rotated.topics().get(0).partitions(), 1);
+        rights.reads = 0;
+        var waiting = start(waitingFor(1, rotated));
+        append(7);
+        var all = dataOf(waiting);
+        assertErrors(COUNT, ErrorCode.NONE, all);
+        assertEquals(COUNT - 1, all.get(0).partitionIndex());
+        assertEquals(List.of(7), withRecords(all));
+        assertEquals(1, rights.reads);
+        assertEquals(FetchSessions.NONE, waiting.join().sessionId());
+    }
+
+    @Test
+    void aPartitionThatIsNoLongerNamedEndsNoWait() {
+        fetch(connection, forAll());
+        var waiting = start(waitingFor(1, request(0, 1, 2)));
+        append(7);
+        assertFalse(waiting.isDone());
+        rights.mayRead = false;
+        append(1);
+        assertErrors(2, ErrorCode.TOPIC_AUTHORIZATION_FAILED, dataOf(waiting));
+    }
+
+    @Test
+    void implicitSessionsUseOnlyTheRoomThatOthersLeave() {
+        var first = connect();
+        assertEquals(0, repeatedReads(first));
+        assertEquals(COUNT, repeatedReads(connection));
+        first.closed();
+        assertEquals(0, repeatedReads(connection));
+
+        var waiting = start(waitingFor(1, forAll()));
+        assertTrue(start(connect(), forAll().sessionEpoch(0)).getNow(null).sessionId() != FetchSessions.NONE);
+        poll();
+        assertErrors(COUNT, ErrorCode.NONE, dataOf(waiting));
+        assertEquals(COUNT, repeatedReads(connection));
+    }
+
+    @Test
+    void aRepeatedRequestGetsWhatANewConnectionGets() {
+        var random = new Random(1);
+        var offsets = new long[6];
+        var numbers = new ArrayList<>(List.of(0, 1, 2, 3, 4, 5));
+        var keepsNothing = connect();
+        keepsNothing.closed();
+        for (int step = 0; step < 1_500; step++) {
+            int number = random.nextInt(offsets.length);
+            changeAtRandom(number, step, random);
+            Collections.rotate(numbers, random.nextInt(3));
+            if (random.nextInt(5) == 0) {
+                numbers.set(0, number);
+            }
+            var request = request(0, numbers.stream().mapToInt(each -> each).toArray())
+                    .maxBytes(random.nextInt(300))
+                    .isolationLevel((byte) (step / 100 % 2));
+            for (var asked : request.topics().get(0).partitions()) {
+                asked.fetchOffset(offsets[asked.partition()]).currentLeaderEpoch(random.nextInt(40) == 0 ? 0 : -1);
+            }
+            var expected = fetch(keepsNothing, request);
+            assertEquals(expected.toString(), fetch(connection, request).toString(), "step " + step);
+            if (random.nextBoolean()) {
+                expected.forEach(data -> offsets[data.partitionIndex()] = Math.max(0, data.highWatermark()));
+            }
+        }
+    }
+
+    private void changeAtRandom(int number, int step, Random random) {
+        var name = new TopicPartition("t", number);
+        rights.mayRead = random.nextInt(50) > 0;
+        int choice = random.nextInt(40);
+        if (choice == 0 || partitions.find(name) == null) {
+            lead(number, Leadership.ofSingleReplica(1, step, true));
+        } else if (choice == 1) {
+            partitions.delete(name);
+            runAll();
+        } else if (choice == 2) {
+            change(number, partition -> partition.deleteRecords(-1));
+        } else if (choice < 25) {
+            append(number);
+        }
+    }
+
     /** The least that a request needs to wait and to respond, which leaves out the loading of classes. */
     private long allocatedBytes(FetchRequest request) {
         var meter = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -312,7 +400,29 @@ class UnchangedPartitionsTest {
     }
 
     private CompletableFuture<FetchResponse> start(FetchRequest request) {
-        return handler.handle(new RequestContext(connection, ApiKey.FETCH, (short) 12, 1, "client"), request)
+        return start(connection, request);
+    }
+
+    private Connection connect() {
+        return new Connection(2, "L", InetAddress.getLoopbackAddress(), threads::add, rights);
+    }
+
+    private List<PartitionData> fetch(Connection from, FetchRequest request) {
+        var answer = start(from, request);
+        runAll();
+        return dataOf(answer);
+    }
+
+    /** How many partitions are read if a request for all is repeated. */
+    private int repeatedReads(Connection from) {
+        fetch(from, forAll());
+        rights.reads = 0;
+        assertErrors(COUNT, ErrorCode.NONE, fetch(from, forAll()));
+        return rights.reads;
+    }
+
+    private CompletableFuture<FetchResponse> start(Connection from, FetchRequest request) {
+        return handler.handle(new RequestContext(from, ApiKey.FETCH, (short) 12, 1, "client"), request)
                 .toCompletableFuture();
     }
 
