@@ -1,12 +1,12 @@
 package io.barnabas.broker.partition;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.runtime.Clock;
@@ -31,37 +31,41 @@ final class Followers {
     /** The log end when this leader epoch began, or the lower offset at which a copy was restarted since. */
     private volatile long epochStartOffset;
 
-    private final ConcurrentMap<Integer, Progress> progress = new ConcurrentHashMap<>();
+    /** Ordered by broker id. Guarded by this object. */
+    private Progress[] progress;
+
     private volatile Isr isr;
     /** Where the log ended after the last append. Worker only. */
     private long logEndOffset;
 
     /**
-     * The progress of one follower. It is replaced as a whole, so that fetches from before and after a restart of the
-     * follower are not mixed.
-     *
-     * @param logStartOffset where the follower's log begins
-     * @param logEndOffset the offset from which the follower fetched last; it has all records before it
-     * @param leaderEndOffset the leader's log end at that time
-     * @param caughtUpMs when the follower last had all records of the leader
+     * The progress of one follower. It changes as a whole, under the lock of its {@link Followers}, so that fetches from
+     * before and after a restart of the follower are not mixed.
      */
-    private record Progress(
-            long brokerEpoch,
-            long logStartOffset,
-            long logEndOffset,
-            long leaderEndOffset,
-            long fetchedMs,
-            long caughtUpMs) {
-        static Progress unknown(long nowMs, long caughtUpMs) {
-            return new Progress(-1, -1, -1, Long.MAX_VALUE, nowMs, caughtUpMs);
+    private static final class Progress {
+        final int id;
+        long brokerEpoch = -1;
+        /** Where the follower's log begins. */
+        long logStartOffset = -1;
+        /** The offset from which the follower fetched last; it has all records before it. */
+        long logEndOffset = -1;
+        /** The leader's log end at that time. */
+        long leaderEndOffset = Long.MAX_VALUE;
+
+        long fetchedMs;
+        /** When the follower last had all records of the leader. */
+        long caughtUpMs;
+
+        Progress(int id, long nowMs, long caughtUpMs) {
+            this.id = id;
+            this.fetchedMs = nowMs;
+            this.caughtUpMs = caughtUpMs;
         }
 
-        Progress withoutLog() {
-            return new Progress(brokerEpoch, -1, -1, leaderEndOffset, fetchedMs, caughtUpMs);
-        }
-
-        Progress caughtUpAt(long ms) {
-            return new Progress(brokerEpoch, logStartOffset, logEndOffset, leaderEndOffset, fetchedMs, ms);
+        @Override
+        public String toString() {
+            return "broker " + id + " in epoch " + brokerEpoch + " at offset " + logEndOffset + ", caught up at "
+                    + caughtUpMs;
         }
     }
 
@@ -86,26 +90,38 @@ final class Followers {
         this.logEndOffset = epochStartOffset;
         this.isr = new Isr(leadership.isr(), leadership.partitionEpoch(), null);
         long nowMs = steadyMs();
-        for (int replica : leadership.replicas()) {
+        progress = ofFollowers(
+                leadership.replicas(),
+                id -> new Progress(id, nowMs, leadership.isr().contains(id) ? nowMs : NEVER));
+    }
+
+    private Progress[] ofFollowers(List<Integer> replicas, IntFunction<Progress> progressOf) {
+        var all = new ArrayList<Progress>();
+        for (int replica : new TreeSet<>(replicas)) {
             if (replica != leaderId) {
-                long caughtUpMs = leadership.isr().contains(replica) ? nowMs : NEVER;
-                progress.put(replica, Progress.unknown(nowMs, caughtUpMs));
+                all.add(progressOf.apply(replica));
             }
         }
+        return all.toArray(new Progress[0]);
+    }
+
+    /** Null unless the broker is a follower. */
+    private Progress find(int broker) {
+        for (var state : progress) {
+            if (state.id == broker) {
+                return state;
+            }
+        }
+        return null;
     }
 
     /** Applies a state from the metadata or the controller, unless it is older than the known one. */
-    void update(List<Integer> replicas, List<Integer> members, int partitionEpoch) {
+    synchronized void update(List<Integer> replicas, List<Integer> members, int partitionEpoch) {
         if (partitionEpoch <= isr.partitionEpoch) {
             return;
         }
         isr = new Isr(members, partitionEpoch, null);
-        progress.keySet().retainAll(replicas);
-        for (int replica : replicas) {
-            if (replica != leaderId) {
-                progress.putIfAbsent(replica, Progress.unknown(steadyMs(), NEVER));
-            }
-        }
+        progress = ofFollowers(replicas, id -> isReplica(id) ? find(id) : new Progress(id, steadyMs(), NEVER));
     }
 
     int leaderEpoch() {
@@ -120,13 +136,13 @@ final class Followers {
         return isr.partitionEpoch;
     }
 
-    boolean isReplica(int broker) {
-        return progress.containsKey(broker);
+    synchronized boolean isReplica(int broker) {
+        return find(broker) != null;
     }
 
     /** The offset from which a follower has fetched last; −1 if it has not fetched in this epoch. */
-    long logEndOffset(int follower) {
-        var state = progress.get(follower);
+    synchronized long logEndOffset(int follower) {
+        var state = find(follower);
         return state == null ? -1 : state.logEndOffset;
     }
 
@@ -139,24 +155,23 @@ final class Followers {
     }
 
     /** The in-sync followers from which a consumer can read this offset, the one with the longest log first. */
-    List<Integer> having(long offset) {
-        return progress.entrySet().stream()
-                .filter(follower -> isr.members.contains(follower.getKey())
-                        && follower.getValue().logStartOffset <= offset
-                        && follower.getValue().logEndOffset >= offset)
-                .sorted(Comparator.<Map.Entry<Integer, Progress>>comparingLong(
-                                follower -> -follower.getValue().logEndOffset)
-                        .thenComparingLong(follower -> -follower.getValue().caughtUpMs))
-                .map(Map.Entry::getKey)
+    synchronized List<Integer> having(long offset) {
+        return Arrays.stream(progress)
+                .filter(state -> isr.members.contains(state.id)
+                        && state.logStartOffset <= offset
+                        && state.logEndOffset >= offset)
+                .sorted(Comparator.<Progress>comparingLong(state -> -state.logEndOffset)
+                        .thenComparingLong(state -> -state.caughtUpMs))
+                .map(state -> state.id)
                 .toList();
     }
 
     /** The lowest log start offset of all live replicas. */
-    long lowWatermark(long logStartOffset) {
+    synchronized long lowWatermark(long logStartOffset) {
         long lowest = logStartOffset;
-        for (var follower : progress.entrySet()) {
-            if (cluster.activeEpoch(follower.getKey()) >= 0) {
-                lowest = Math.min(lowest, follower.getValue().logStartOffset);
+        for (var state : progress) {
+            if (cluster.activeEpoch(state.id) >= 0) {
+                lowest = Math.min(lowest, state.logStartOffset);
             }
         }
         return lowest;
@@ -170,65 +185,64 @@ final class Followers {
      * @return false if the fetch is ignored, because it was sent before the follower restarted, or by a broker without
      *     a replica
      */
-    boolean fetched(int follower, long brokerEpoch, long offset, long logStartOffset, long leaderEndOffset) {
+    synchronized boolean fetched(
+            int follower, long brokerEpoch, long offset, long logStartOffset, long leaderEndOffset) {
         long nowMs = steadyMs();
-        while (true) {
-            var before = progress.get(follower);
-            if (before == null || brokerEpoch < before.brokerEpoch) {
-                return false;
-            }
-            long caughtUpMs = before.caughtUpMs;
-            if (offset >= leaderEndOffset) {
-                caughtUpMs = nowMs;
-            } else if (offset >= before.leaderEndOffset) {
-                caughtUpMs = Math.max(caughtUpMs, before.fetchedMs);
-            }
-            var now = new Progress(brokerEpoch, logStartOffset, offset, leaderEndOffset, nowMs, caughtUpMs);
-            if (progress.replace(follower, before, now)) {
-                return true;
-            }
+        var state = find(follower);
+        if (state == null || brokerEpoch < state.brokerEpoch) {
+            return false;
         }
+        if (offset >= leaderEndOffset) {
+            state.caughtUpMs = nowMs;
+        } else if (offset >= state.leaderEndOffset) {
+            state.caughtUpMs = Math.max(state.caughtUpMs, state.fetchedMs);
+        }
+        state.brokerEpoch = brokerEpoch;
+        state.logStartOffset = logStartOffset;
+        state.logEndOffset = offset;
+        state.leaderEndOffset = leaderEndOffset;
+        state.fetchedMs = nowMs;
+        return true;
     }
 
     /**
      * Called when records were appended. Followers that had the whole log before were caught up at least until their
      * last fetch. That fetch may not have named this partition, because fetches leave out unchanged partitions.
      */
-    void appendedUpTo(long newLogEndOffset) {
+    synchronized void appendedUpTo(long newLogEndOffset) {
         long before = logEndOffset;
         logEndOffset = newLogEndOffset;
         if (before == newLogEndOffset) {
             return;
         }
         long recentMs = steadyMs() - PRECISION_MS;
-        for (var follower : progress.entrySet()) {
-            var state = follower.getValue();
+        for (var state : progress) {
             if (state.logEndOffset >= before && state.caughtUpMs < recentMs) {
-                long heardMs = cluster.lastHeardFromMs(follower.getKey());
-                progress.computeIfPresent(
-                        follower.getKey(), (id, now) -> now.caughtUpMs < heardMs ? now.caughtUpAt(heardMs) : now);
+                state.caughtUpMs = Math.max(state.caughtUpMs, cluster.lastHeardFromMs(state.id));
             }
         }
     }
 
     /** Called when the leader of a copy has emptied its log, which continues at this offset. */
-    void restartedAt(long offset) {
+    synchronized void restartedAt(long offset) {
         appendedUpTo(offset);
         epochStartOffset = Math.min(epochStartOffset, offset);
         // A follower that is beyond this offset does not have the records that will be stored before its own.
-        for (int follower : progress.keySet()) {
-            progress.computeIfPresent(
-                    follower, (id, state) -> state.logEndOffset > offset ? state.withoutLog() : state);
+        for (var state : progress) {
+            if (state.logEndOffset > offset) {
+                state.logStartOffset = -1;
+                state.logEndOffset = -1;
+            }
         }
     }
 
     /** The lowest log end of the replicas that are in sync or may be; −1 if one of them has not fetched yet. */
-    long inSyncEnd(long logEndOffset) {
+    synchronized long inSyncEnd(long logEndOffset) {
         var now = isr;
         long lowest = logEndOffset;
-        for (var follower : progress.entrySet()) {
-            if (now.mayContain(follower.getKey())) {
-                lowest = Math.min(lowest, follower.getValue().logEndOffset);
+        for (var state : progress) {
+            if (now.mayContain(state.id)) {
+                lowest = Math.min(lowest, state.logEndOffset);
             }
         }
         return lowest;
@@ -240,17 +254,15 @@ final class Followers {
      *
      * @param minInsyncReplicas with fewer replicas in sync, nothing more is committed (KIP-966)
      */
-    long committedOffset(long logEndOffset, long highWatermark, int minInsyncReplicas) {
+    synchronized long committedOffset(long logEndOffset, long highWatermark, int minInsyncReplicas) {
         var now = isr;
         if (now.members.size() < minInsyncReplicas) {
             return highWatermark;
         }
         long committed = logEndOffset;
-        for (var follower : progress.entrySet()) {
-            var state = follower.getValue();
+        for (var state : progress) {
             if (state.logEndOffset < committed
-                    && (now.mayContain(follower.getKey())
-                            || isCatchingUp(state) && isEligible(follower.getKey(), state))) {
+                    && (now.mayContain(state.id) || isCatchingUp(state) && isEligible(state.id, state))) {
                 committed = state.logEndOffset;
             }
         }
@@ -275,8 +287,8 @@ final class Followers {
     }
 
     /** Whether a follower that is not in sync has now caught up. Any thread. */
-    boolean mayJoin(int follower, LogView log) {
-        var state = progress.get(follower);
+    synchronized boolean mayJoin(int follower, LogView log) {
+        var state = find(follower);
         return state != null && !isr.mayContain(follower) && hasCaughtUp(state, log);
     }
 
@@ -303,34 +315,45 @@ final class Followers {
      *     have almost the whole log to join, and not only the committed records
      * @return null if no change is needed, or if the controller has not answered an earlier change yet
      */
-    List<InSyncReplica> wantedIsr(LogView log, int minInsyncReplicas) {
+    synchronized List<InSyncReplica> wantedIsr(LogView log, int minInsyncReplicas) {
         var now = isr;
-        if (now.proposed != null) {
+        if (now.proposed != null || areAllInSync(now, log)) {
             return null;
         }
         boolean isCommitting = now.members.size() >= minInsyncReplicas;
         var wanted = new ArrayList<InSyncReplica>();
         for (int id : now.members) {
-            var state = progress.get(id);
+            var state = find(id);
             if (state == null || keepsUp(state, log)) {
                 wanted.add(new InSyncReplica(id, state == null ? InSyncReplica.ANY_EPOCH : state.brokerEpoch));
             }
         }
         int staying = wanted.size();
-        progress.forEach((id, state) -> {
+        for (var state : progress) {
+            int id = state.id;
             if (!now.members.contains(id)
                     && hasCaughtUp(state, log)
                     && (isCommitting || state.logEndOffset >= state.leaderEndOffset || wasCaughtUp(state, PRECISION_MS))
                     && isEligible(id, state)) {
                 wanted.add(new InSyncReplica(id, state.brokerEpoch));
             }
-        });
+        }
         if (staying == now.members.size() && wanted.size() == staying) {
             return null;
         }
         // Apache Kafka's tools show them in this order.
         wanted.sort(Comparator.comparingInt(InSyncReplica::brokerId));
         return List.copyOf(wanted);
+    }
+
+    /** The usual case, which each commit checks. */
+    private boolean areAllInSync(Isr now, LogView log) {
+        for (var state : progress) {
+            if (!now.members.contains(state.id) || !keepsUp(state, log)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** @param wanted the result of {@link #wantedIsr}. If it is null, the open proposal counts */
@@ -377,7 +400,7 @@ final class Followers {
     }
 
     @Override
-    public String toString() {
-        return isr + " " + progress;
+    public synchronized String toString() {
+        return isr + " " + Arrays.toString(progress);
     }
 }
