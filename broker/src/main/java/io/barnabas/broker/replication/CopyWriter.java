@@ -8,6 +8,7 @@ import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
 import io.barnabas.protocol.record.RecordBatch;
 import io.barnabas.protocol.wire.WireReader;
+import io.barnabas.storage.log.LogView;
 import io.barnabas.storage.log.PartitionLog;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
@@ -91,10 +92,9 @@ final class CopyWriter {
         copy.highWatermark = data.highWatermark();
         throttle.count(copy.partition.name(), records.remaining());
         var log = copy.partition.log().view();
-        boolean isObsolete = log.sizeBytes() == 0 || log.logEndOffset() <= data.logStartOffset();
         // The leader keeps and sends whole batches, even if it has deleted their first records.
         boolean overlaps = records.hasRemaining() && baseOffset(records) < log.logEndOffset();
-        if (isObsolete && (overlaps || mayDiffer(copy))) {
+        if ((overlaps || mayDiffer(copy)) && isObsolete(log, data)) {
             long start = overlaps ? baseOffset(records) : log.logEndOffset();
             copy.partition.following().restartAt(start, refusal -> {
                 if (refusal != null) {
@@ -119,9 +119,14 @@ final class CopyWriter {
     private static boolean mayDiffer(FollowedPartition copy) {
         var log = copy.partition.log();
         var view = log.view();
-        return view.sizeBytes() > 0
-                && view.highWatermark() < view.logEndOffset()
-                && log.latestEpoch().orElse(-1) < copy.leaderEpoch;
+        return view.highWatermark() < view.logEndOffset()
+                && log.latestEpoch().orElse(-1) < copy.leaderEpoch
+                && view.sizeBytes() > 0;
+    }
+
+    /** Whether a log has no records that the leader still has. Asked last, because it visits each segment. */
+    private static boolean isObsolete(LogView log, PartitionData ofLeader) {
+        return log.sizeBytes() == 0 || log.logEndOffset() <= ofLeader.logStartOffset();
     }
 
     private static long baseOffset(ByteBuffer batches) {

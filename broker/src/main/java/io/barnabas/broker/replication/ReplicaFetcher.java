@@ -1,5 +1,6 @@
 package io.barnabas.broker.replication;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
@@ -285,6 +286,7 @@ final class ReplicaFetcher {
                 .replicaState(new ReplicaState()
                         .replicaId(settings.brokerId())
                         .replicaEpoch(settings.brokerEpoch().getAsLong()))
+                .topics(new ArrayList<>(1))
                 .rackId(ParallelFetchers.nameOf(number))
                 .maxWaitMs(settings.maxWaitMs())
                 .minBytes(settings.minBytes())

@@ -69,7 +69,8 @@ public final class Access {
 
     /** The error that refuses the whole request, or NONE. */
     ErrorCode refusal(RequestContext context, ApiMessage request) {
-        for (var need : needs) {
+        for (int i = 0; i < needs.size(); i++) {
+            var need = needs.get(i);
             if (!need.isMet(context, request)) {
                 return need.type().refusal();
             }

@@ -1,5 +1,6 @@
 package io.barnabas.broker.replication;
 
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
+import com.sun.management.ThreadMXBean;
 import io.barnabas.broker.partition.Waiters;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
@@ -40,6 +42,31 @@ class ReplicaFetchersTest {
         var append = cluster.node(1).produce(partition, List.of("x"), true);
         cluster.pass(SOON_MS);
         assertEquals(ErrorCode.NONE, append.getNow(ErrorCode.REQUEST_TIMED_OUT), "partition " + partition);
+    }
+
+    @Test
+    void idlePartitionsAddNothingToARound(@TempDir Path directory) {
+        long ofFew = bytesOfARound(directory.resolve("few"), 60);
+        long ofMany = bytesOfARound(directory.resolve("many"), 600);
+        assertTrue(ofMany <= ofFew * 1.05, ofMany + " bytes, but " + ofFew + " with a tenth of the partitions");
+    }
+
+    /** What both brokers allocate at least to commit a record, which must take one request. */
+    private static long bytesOfARound(Path directory, int partitions) {
+        var meter = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (var cluster = cluster(directory, partitions, 1, 1)) {
+            var sent = cluster.node(2).sent.get(0);
+            long least = Long.MAX_VALUE;
+            for (int i = 0; i < 30; i++) {
+                sent.clear();
+                long before = meter.getCurrentThreadAllocatedBytes();
+                assertCommitsSoon(cluster, i % 3);
+                least = Math.min(least, meter.getCurrentThreadAllocatedBytes() - before);
+                assertEquals(1, sent.size());
+                assertEquals(1, sent.get(0).topics().get(0).partitions().size());
+            }
+            return least;
+        }
     }
 
     @Test

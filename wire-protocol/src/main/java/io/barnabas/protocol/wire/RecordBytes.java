@@ -15,8 +15,8 @@ public final class RecordBytes {
     private RecordBytes(List<Chunk> chunks) {
         this.chunks = chunks;
         int total = 0;
-        for (var chunk : chunks) {
-            total = Math.addExact(total, chunk.sizeBytes());
+        for (int i = 0; i < chunks.size(); i++) {
+            total = Math.addExact(total, chunks.get(i).sizeBytes());
         }
         this.sizeBytes = total;
     }

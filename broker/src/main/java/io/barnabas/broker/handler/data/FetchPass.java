@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.data;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
 import io.barnabas.broker.partition.Partition;
@@ -16,7 +15,7 @@ import io.barnabas.storage.runtime.Clock;
  * has records returns at least one batch, however large. The pass stops where it might wait for a disk, and goes on
  * with a thread of that log directory. Used by one thread at a time.
  */
-final class FetchPass {
+final class FetchPass implements FetchReader.ReadGate {
     private final RequestContext context;
     private final List<FetchTarget> targets;
     private final FetchLimits limits;
@@ -24,7 +23,6 @@ final class FetchPass {
     private final FetchReader reader;
     private final Clock clock;
     private final List<FetchedPartition> found;
-    private final BiPredicate<Partition, FetchTarget> mayRead = this::mayRead;
     private long nowNs;
     private int leftBytes;
     private long foundBytes;
@@ -70,7 +68,7 @@ final class FetchPass {
         try {
             while (found.size() < targets.size()) {
                 cold = Optional.empty();
-                var one = reader.read(context, targets.get(found.size()), limits, leftBytes, foundBytes == 0, mayRead);
+                var one = reader.read(context, targets.get(found.size()), limits, leftBytes, foundBytes == 0, this);
                 if (one == null) {
                     return cold;
                 }
@@ -94,7 +92,8 @@ final class FetchPass {
         found.clear();
     }
 
-    private boolean mayRead(Partition partition, FetchTarget target) {
+    @Override
+    public boolean mayRead(Partition partition, FetchTarget target) {
         var log = partition.log();
         var view = log.view();
         if (partition.pageCache().expectsHit(view, target.offset(), nowNs)

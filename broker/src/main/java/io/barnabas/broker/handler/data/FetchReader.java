@@ -2,7 +2,6 @@ package io.barnabas.broker.handler.data;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiPredicate;
 
 import io.barnabas.broker.controlplane.Cluster;
 import io.barnabas.broker.handler.data.FetchCall.FetchLimits;
@@ -84,12 +83,17 @@ final class FetchReader {
         return limits.maxWaitMs();
     }
 
+    /** Decides whether the current thread may read a log, which might wait for the disk. */
+    interface ReadGate {
+        boolean mayRead(Partition partition, FetchTarget target);
+    }
+
     /**
      * Reads one target.
      *
      * @param left how many bytes the response may still take
-     * @param mayRead is asked before the log is read
-     * @return null if {@code mayRead} says no
+     * @param gate is asked before the log is read
+     * @return null if {@code gate} says no
      */
     FetchedPartition read(
             RequestContext context,
@@ -97,7 +101,7 @@ final class FetchReader {
             FetchLimits limits,
             int left,
             boolean atLeastOneBatch,
-            BiPredicate<Partition, FetchTarget> mayRead) {
+            ReadGate gate) {
         if (target.topic() == null) {
             target.topic(cluster.topicName(target.topicId()));
         }
@@ -152,7 +156,7 @@ final class FetchReader {
                 return new FetchedPartition(target, partition, data, end(view, fetcher.isolation()));
             }
         }
-        if (!mayRead.test(partition, target)) {
+        if (!gate.mayRead(partition, target)) {
             return null;
         }
         try {

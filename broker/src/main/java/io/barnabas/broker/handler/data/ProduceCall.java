@@ -1,5 +1,6 @@
 package io.barnabas.broker.handler.data;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -31,7 +32,7 @@ final class ProduceCall {
     private final RequestContext context;
     private final short acks;
     private final Cluster cluster;
-    private final ProduceResponse response = new ProduceResponse();
+    private final ProduceResponse response = new ProduceResponse().responses(new ArrayList<>(1));
     private final LocalWorkFuture<ProduceResponse> answer = new LocalWorkFuture<>();
     private final AtomicInteger unfinished = new AtomicInteger();
     private volatile ErrorCode firstError = ErrorCode.NONE;
@@ -63,7 +64,8 @@ final class ProduceCall {
     TopicProduceResponse addTopic(TopicProduceData topic, String name) {
         var part = new TopicProduceResponse()
                 .name(name == null ? topic.name() : name)
-                .topicId(topic.topicId());
+                .topicId(topic.topicId())
+                .partitionResponses(new ArrayList<>(topic.partitionData().size()));
         response.responses().add(part);
         return part;
     }

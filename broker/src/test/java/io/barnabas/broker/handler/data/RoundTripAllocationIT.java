@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** The young generation is sized for what a record costs on its way from a producer to a consumer that waits. */
 class RoundTripAllocationIT {
     /** Without escape analysis, which tests run without. A warm broker needs less. */
-    private static final long MOST_BYTES = 7_800;
+    private static final long MOST_BYTES = 7_400;
 
     private static final String TOPIC = "topic";
     private static final int VERSION = 12;

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
@@ -21,6 +23,7 @@ import io.barnabas.broker.partition.Partition;
 import io.barnabas.broker.partition.Partitions;
 import io.barnabas.broker.replication.ReplicationThrottle;
 import io.barnabas.broker.request.Authorizer;
+import io.barnabas.broker.request.ClientQuotas;
 import io.barnabas.broker.request.Connection;
 import io.barnabas.broker.request.RequestContext;
 import io.barnabas.broker.request.ResourceType;
@@ -28,6 +31,8 @@ import io.barnabas.broker.telemetry.DeclaredValues;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.broker.testing.Batches;
 import io.barnabas.broker.testing.TestWorkers;
+import io.barnabas.metadata.image.MetadataChange;
+import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicIdPartition;
 import io.barnabas.protocol.TopicPartition;
@@ -38,6 +43,7 @@ import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
 import io.barnabas.protocol.message.FetchResponse;
 import io.barnabas.protocol.message.FetchResponse.PartitionData;
+import io.barnabas.protocol.metadata.TopicRecord;
 import io.barnabas.storage.file.SimulatedDisk;
 import io.barnabas.storage.log.AppendOrigin;
 import io.barnabas.storage.log.LogConfig;
@@ -55,6 +61,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** A fetch spends little on partitions without new records, but misses nothing that happens to them. */
 class UnchangedPartitionsTest {
     private static final int COUNT = 50;
+    private static final int MANY = 600;
+    private static final Uuid TOPIC_ID = new Uuid(1, 2);
     private static final Leadership LEADS = Leadership.ofSingleReplica(1, 0, true);
     private static final Leadership FOLLOWS = new Leadership(2, 1, false, List.of(1, 2), List.of(1, 2), 1);
 
@@ -68,17 +76,20 @@ class UnchangedPartitionsTest {
     private final LogStore logs = LogStore.open(
             LogStoreConfig.builder(List.of(Path.of("/data")), 1, "cluster").build(), new SimulatedDisk(), clock);
     private final Partitions partitions = new Partitions(TestWorkers.of(logs, threads::add), logs, telemetry);
-    private final FetchSessions sessions = new FetchSessions(10, 3 * COUNT, broker -> 0, Uuid::random);
+    private final FetchSessions sessions = new FetchSessions(10, MANY, broker -> 0, Uuid::random);
+    private final Cluster cluster =
+            new Cluster(1, "cluster", () -> CompletableFuture.completedFuture(null), partitions::isOffline);
     private final FetchHandler handler = new FetchHandler(
             partitions,
             sessions,
-            new Cluster(1, "cluster", () -> CompletableFuture.completedFuture(null), partitions::isOffline),
+            cluster,
             NearestReplicas.NONE,
             new ReplicationThrottle(clock),
             (delayMs, task) -> () -> true,
             clock,
             ColdReads.of(logs.directories(), name -> threads::add, clock),
             1 << 20);
+    private short version = 12;
     private int sessionId;
     private int epoch;
 
@@ -305,7 +316,39 @@ class UnchangedPartitionsTest {
     }
 
     @Test
+    void aRepeatedRequestLearnsThatItsTopicIdIsGone() {
+        version = 13;
+        var with = MetadataImage.EMPTY
+                .apply(new TopicRecord().topicId(TOPIC_ID).name("t"))
+                .at(1);
+        cluster.apply(MetadataChange.between(MetadataImage.EMPTY, with));
+        assertEquals(0, repeatedReads(connection));
+        cluster.apply(MetadataChange.between(with, MetadataImage.EMPTY.at(2)));
+        assertErrors(COUNT, ErrorCode.UNKNOWN_TOPIC_ID, fetch(connection, forAll()));
+    }
+
+    @Test
+    void aQuotaCountsIdlePartitionsAndAThrottledRequestLosesNothing() {
+        var sizes = new ArrayList<Integer>();
+        connection.limitedBy(new ClientQuotas() {
+            @Override
+            public int fetchThrottleMs(RequestContext context, IntSupplier responseBytes) {
+                sizes.add(responseBytes.getAsInt());
+                return sizes.size() == 3 ? 100 : 0;
+            }
+        });
+        assertEquals(0, repeatedReads(connection));
+        assertEquals(sizes.get(0), sizes.get(1));
+        append(7);
+        assertEquals(List.of(), fetch(connection, forAll()));
+        assertEquals(List.of(7), withRecords(fetch(connection, forAll())));
+        assertEquals(2, rights.reads);
+    }
+
+    @Test
     void implicitSessionsUseOnlyTheRoomThatOthersLeave() {
+        var large = request(0, IntStream.range(0, MANY - 3 * COUNT).toArray());
+        assertTrue(start(large.sessionEpoch(0)).getNow(null).sessionId() != FetchSessions.NONE);
         var first = connect();
         assertEquals(0, repeatedReads(first));
         assertEquals(COUNT, repeatedReads(connection));
@@ -363,6 +406,43 @@ class UnchangedPartitionsTest {
         }
     }
 
+    @Test
+    void aRepeatedRequestAllocatesOnlyAReferenceForAnIdlePartition() {
+        var few = waitingFor(1, request(0, 0, 1));
+        var all = waitingFor(1, forAll());
+        long ofFew = bytesToFetchARecord(few, this::start);
+        long bytes = (bytesToFetchARecord(all, this::start) - ofFew) / (COUNT - 2);
+        assertTrue(bytes <= Long.BYTES, bytes + " bytes");
+    }
+
+    @Test
+    void idlePartitionsAddNothingToAFetchInASession() {
+        long ofFew = bytesToFetchARecord(waitingFor(1, request(0, 0)), this::sendInSession);
+        IntStream.range(COUNT, MANY).forEach(number -> lead(number, LEADS));
+        dataOf(sendInSession(request(0, IntStream.range(COUNT, MANY).toArray())));
+        long ofMany = bytesToFetchARecord(waitingFor(1, request(0, 0)), this::sendInSession);
+        assertTrue(ofMany <= ofFew * 1.05, ofMany + " bytes, but " + ofFew + " with few partitions");
+    }
+
+    /** The least that a request needs to wait for a record of partition 0, which it names first, with the append. */
+    private long bytesToFetchARecord(
+            FetchRequest request, Function<FetchRequest, CompletableFuture<FetchResponse>> send) {
+        var meter = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        var log = partitions.find(new TopicPartition("t", 0)).log();
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 10; i++) {
+            request.topics().get(0).partitions().get(0).fetchOffset(log.view().logEndOffset());
+            rights.reads = 0;
+            long before = meter.getCurrentThreadAllocatedBytes();
+            var answer = send.apply(request);
+            append(0);
+            least = Math.min(least, meter.getCurrentThreadAllocatedBytes() - before);
+            assertEquals(List.of(0), withRecords(dataOf(answer)));
+        }
+        assertEquals(2, rights.reads, "before and after the wait");
+        return least;
+    }
+
     /** The least that a request needs to wait and to respond, which leaves out the loading of classes. */
     private long allocatedBytes(FetchRequest request) {
         var meter = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -384,7 +464,7 @@ class UnchangedPartitionsTest {
     }
 
     private static FetchRequest request(long offset, int... numbers) {
-        var topic = new FetchRequest.FetchTopic().topic("t");
+        var topic = new FetchRequest.FetchTopic().topic("t").topicId(TOPIC_ID);
         for (int number : numbers) {
             topic.partitions()
                     .add(new FetchPartition()
@@ -422,7 +502,7 @@ class UnchangedPartitionsTest {
     }
 
     private CompletableFuture<FetchResponse> start(Connection from, FetchRequest request) {
-        return handler.handle(new RequestContext(from, ApiKey.FETCH, (short) 12, 1, "client"), request)
+        return handler.handle(new RequestContext(from, ApiKey.FETCH, version, 1, "client"), request)
                 .toCompletableFuture();
     }
 
@@ -464,7 +544,7 @@ class UnchangedPartitionsTest {
     }
 
     private void lead(int number, Leadership leadership) {
-        partitions.createOrUpdate(new TopicIdPartition(new Uuid(1, 2), "t", number), leadership, LogConfig.DEFAULTS, 1);
+        partitions.createOrUpdate(new TopicIdPartition(TOPIC_ID, "t", number), leadership, LogConfig.DEFAULTS, 1);
         runAll();
     }
 
