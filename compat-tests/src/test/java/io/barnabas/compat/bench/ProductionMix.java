@@ -17,8 +17,8 @@ import io.barnabas.compat.cluster.Product;
 record ProductionMix(Path home, int rounds, double scale, WarmUp warmUp, Product baseline, Figures figures) {
     private static final int COLD_S = 120;
     private static final int WARM_UP_STEP_S = 5;
-    private static final int TIMED_S = 30;
-    private static final int COUNTED_S = 10;
+    private static final int TIMED_S = 15;
+    private static final int COUNTED_S = 5;
     private static final int SPARSE_PARTITIONS = 600;
     private static final int DIFFERENT_VALUES = 5_000;
 

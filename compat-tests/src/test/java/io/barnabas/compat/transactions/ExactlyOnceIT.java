@@ -57,6 +57,7 @@ class ExactlyOnceIT {
      * These clients use the transaction protocol from before Kafka 4.0, in which a producer keeps its epoch for several
      * transactions.
      */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"2.8.2", "3.9.2"})
     void everyNumberIsCopiedOnceByOlderClients(String version) throws Exception {
