@@ -23,6 +23,7 @@ public final class IncarnationNames {
     }
 
     /** Null if the broker is not registered. */
+    @SuppressWarnings("ReferenceEquality") // An image is immutable, and equals could visit all brokers.
     String nameOf(int brokerId, MetadataImage image) {
         var known = byBroker.get(brokerId);
         if (known == null || known.brokers != image.cluster()) {

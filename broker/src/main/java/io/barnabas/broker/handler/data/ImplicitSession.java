@@ -3,7 +3,6 @@ package io.barnabas.broker.handler.data;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.barnabas.broker.handler.data.FetchTarget.Key;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.FetchRequest;
 import io.barnabas.protocol.message.FetchRequest.FetchPartition;
@@ -72,7 +71,7 @@ final class ImplicitSession {
             for (var partition : topic.partitions()) {
                 var target = targetOf(topic, partition, usesTopicIds, expected);
                 if (target == null) {
-                    var key = Key.of(usesTopicIds, topic.topicId(), topic.topic(), partition.partition());
+                    var key = FetchTarget.Key.of(usesTopicIds, topic.topicId(), topic.topic(), partition.partition());
                     target = new FetchTarget(key, key.topic()).asked(partition);
                     session.add(target);
                     append(target);
@@ -95,7 +94,7 @@ final class ImplicitSession {
         if (expected < targets.size() && targets.get(expected).key().is(usesTopicIds, topic, partition.partition())) {
             return targets.get(expected);
         }
-        return session.find(Key.of(usesTopicIds, topic.topicId(), topic.topic(), partition.partition()));
+        return session.find(FetchTarget.Key.of(usesTopicIds, topic.topicId(), topic.topic(), partition.partition()));
     }
 
     private void append(FetchTarget target) {
