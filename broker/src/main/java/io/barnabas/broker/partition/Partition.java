@@ -270,7 +270,6 @@ public final class Partition {
      * @param durable the log directories whose journaled records are on stable storage
      */
     void commitWritten(Set<LogDirectory> durable) {
-        int newBytes = writing.takeStagedBytes();
         boolean kept = writing.finish(durable);
         if (!leadership.local()) {
             // Appends from before this broker lost the leadership. They end only now, because the log referred to their
@@ -282,6 +281,8 @@ public final class Partition {
             leading.failUncommitted(ErrorCode.KAFKA_STORAGE_ERROR);
             return;
         }
+        // Only now: after a failed flush, the records stay in the log, and a later drain must tell the fetches.
+        int newBytes = writing.takeStagedBytes();
         long end = log.view().logEndOffset();
         if (!leadership.local()) {
             // First, because the next fetch tells the leader where this log begins.

@@ -36,9 +36,9 @@ final class StagedAppends {
         }
     }
 
-    /** Counts bytes that the leader has staged in this drain. */
+    /** Counts bytes that the leader has staged since the last drain whose records were kept. */
     void staged(int sizeBytes) {
-        stagedBytes += sizeBytes;
+        stagedBytes = (int) Math.min(Waiters.ANY_NUMBER, (long) stagedBytes + sizeBytes);
     }
 
     /** Whether {@link #writeStaged} may wait for an fsync ({@code flush.messages}). */

@@ -486,14 +486,18 @@ final class ReplicatedPartition implements AutoCloseable {
         }
 
         CompletableFuture<ErrorCode> produce(int partition, List<String> values, boolean allInsync) {
+            var batch = new RecordBatchBuilder();
+            for (var value : values) {
+                batch.append(nowMs, null, ByteBuffer.wrap(value.getBytes()), List.of());
+            }
+            return produce(partition, batch.build(), allInsync);
+        }
+
+        CompletableFuture<ErrorCode> produce(int partition, ByteBuffer batch, boolean allInsync) {
             var outcome = new CompletableFuture<ErrorCode>();
             partition(partition).worker().execute(() -> {
-                var batch = new RecordBatchBuilder();
-                for (var value : values) {
-                    batch.append(nowMs, null, ByteBuffer.wrap(value.getBytes()), List.of());
-                }
-                var result = partition(partition)
-                        .append(batch.build(), AppendOrigin.CLIENT, allInsync, nowMs, outcome::complete);
+                var result =
+                        partition(partition).append(batch, AppendOrigin.CLIENT, allInsync, nowMs, outcome::complete);
                 if (result instanceof AppendResult.Rejected rejected) {
                     outcome.complete(rejected.error());
                 }

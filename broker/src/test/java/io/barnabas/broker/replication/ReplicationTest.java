@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.barnabas.broker.testing.Batches;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.TopicPartition;
 import io.barnabas.protocol.message.FetchResponse;
@@ -869,6 +870,30 @@ class ReplicationTest {
             cluster.pass(3_000);
             assertEquals(ErrorCode.NONE, append.getNow(null));
             assertEquals(1, cluster.node(2).partition().log().recoveryPoint());
+        }
+    }
+
+    /** The retry is a duplicate, which adds no bytes to the log. */
+    @Test
+    void followersGetRecordsThatTheLeaderFlushedLate() throws Exception {
+        try (var cluster = new ReplicatedPartition(directory, 2, 2)) {
+            cluster.config = LogConfig.builder()
+                    .durability(Durability.FSYNC)
+                    .timestampAfterMaxMs(Long.MAX_VALUE)
+                    .build();
+            cluster.publish();
+            cluster.pass(3_000);
+            var leader = cluster.node(1);
+            leader.cannotOpen = Set.of("barnabas-journal-0", "leader-epoch-checkpoint.tmp");
+            var first = leader.produce(0, Batches.idempotent(5, 0, 0, "a"), true);
+            cluster.pass(SOON_MS);
+            assertEquals(ErrorCode.KAFKA_STORAGE_ERROR, first.getNow(null));
+
+            leader.cannotOpen = Set.of();
+            var retry = leader.produce(0, Batches.idempotent(5, 0, 0, "a"), true);
+            cluster.pass(SOON_MS);
+            assertEquals(ErrorCode.NONE, retry.getNow(null));
+            assertSameLogs(cluster, 1, 2);
         }
     }
 
