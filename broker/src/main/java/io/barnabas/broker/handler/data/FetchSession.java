@@ -199,6 +199,10 @@ final class FetchSession {
     /** The client has named the partition in a request. */
     void asked(FetchTarget target) {
         changed.add(target);
+        if (!isOfFollower()) {
+            // Its topic may be gone, and then an authorizer plugin has no decision for the check of idle partitions.
+            idle.remove(target);
+        }
     }
 
     void forget(Key key) {

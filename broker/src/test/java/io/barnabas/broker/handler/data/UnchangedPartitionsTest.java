@@ -97,10 +97,12 @@ class UnchangedPartitionsTest {
     private static final class CountingRights implements Authorizer {
         boolean mayRead = true;
         int reads;
+        int questions;
 
         @Override
         public boolean allows(
                 RequestContext context, AclOperation operation, ResourceType type, String name, boolean audited) {
+            questions++;
             reads += audited ? 1 : 0;
             return mayRead;
         }
@@ -324,7 +326,9 @@ class UnchangedPartitionsTest {
         cluster.apply(MetadataChange.between(MetadataImage.EMPTY, with));
         assertEquals(0, repeatedReads(connection));
         cluster.apply(MetadataChange.between(with, MetadataImage.EMPTY.at(2)));
+        rights.questions = 0;
         assertErrors(COUNT, ErrorCode.UNKNOWN_TOPIC_ID, fetch(connection, forAll()));
+        assertEquals(0, rights.questions, "with a plugin, a question that was not foreseen closes the connection");
     }
 
     @Test
