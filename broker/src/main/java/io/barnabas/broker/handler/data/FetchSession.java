@@ -16,6 +16,9 @@ import io.barnabas.broker.request.RequestContext;
  */
 final class FetchSession {
     private static final int NAME_CHARS_PER_PARTITION = 64;
+    /** Hash tables do not shrink. The slots of this many forgotten partitions take the memory of one partition. */
+    private static final int FORGOTTEN_PER_PARTITION = 16;
+
     private static final Comparator<FetchTarget> IN_TURN = Comparator.comparingLong(target -> target.watch().turn);
 
     private final int id;
@@ -36,6 +39,7 @@ final class FetchSession {
     private int countedPartitions;
 
     private int weight;
+    private int largestSize;
     private FetchCall waiting;
     private boolean isClosed;
 
@@ -132,9 +136,9 @@ final class FetchSession {
         return targets.size();
     }
 
-    /** The number of partitions, with long names counted as further ones. */
+    /** The number of partitions, with long names and empty table slots counted as further ones. */
     int weight() {
-        return weight;
+        return weight + (largestSize - size()) / FORGOTTEN_PER_PARTITION;
     }
 
     /** A client may name topics that do not exist, with up to 32,767 characters. */
@@ -179,6 +183,7 @@ final class FetchSession {
     void add(FetchTarget target) {
         targets.put(target.key(), target);
         weight += weightOf(target);
+        largestSize = Math.max(largestSize, size());
         asked(target);
         moveToEnd(target);
         if (isClosed) {

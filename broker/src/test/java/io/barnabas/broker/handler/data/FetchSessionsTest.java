@@ -168,6 +168,27 @@ class FetchSessionsTest {
         assertEquals(FetchSessions.NONE, sessions.create(full.targets(), false, CONSUMER, 0));
     }
 
+    /** A session's hash tables keep their size, so each of a thousand small sessions could hold a megabyte. */
+    @Test
+    void forgottenPartitionsStillCountALittle() {
+        int id = create(1, 0);
+        assertEquals(ErrorCode.NONE, addAndForget(id, 1, 64));
+        assertEquals(5, sessions.freePartitions());
+        assertEquals(ErrorCode.NONE, addAndForget(id, 2, 64));
+        assertEquals(5, sessions.freePartitions(), "The tables have not grown again");
+
+        assertEquals(ErrorCode.FETCH_SESSION_ID_NOT_FOUND, addAndForget(id, 3, 1_000));
+        assertEquals(10, sessions.freePartitions());
+    }
+
+    private ErrorCode addAndForget(int sessionId, int epoch, int partitions) {
+        var forgotten = new ForgottenTopic()
+                .topic("t")
+                .partitions(IntStream.rangeClosed(1, partitions).boxed().toList());
+        var request = fetch(sessionId, epoch, 1 + partitions).forgottenTopicsData(List.of(forgotten));
+        return FetchScope.of(request, VERSION, CONSUMER, sessions, 0).error();
+    }
+
     @Test
     void anotherPrincipalCanNeitherUseNorEndASession() {
         var other = new Fetcher(-1, -1, true, "", ReadIsolation.HIGH_WATERMARK, "User:bob");
