@@ -16,6 +16,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.barnabas.broker.tool.Distribution.BIN;
@@ -88,6 +90,19 @@ class JvmAndSystemIT {
             assertFalse(flags(variable, "-Xmx48m").contains("InitialRAMPercentage"), variable);
         }
         assertTrue(flags("KAFKA_OPTS", "-Xmn100m -Xms300m").contains("-XX:NewSize=" + 100 * MIB + " "));
+    }
+
+    /** All of it becomes resident under load. The script counts the machine's cores, also in a container. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theYoungGenerationIsNoLargerThanTheCoresNeed() throws Exception {
+        var online =
+                Files.readAllLines(Path.of("/sys/devices/system/cpu/online")).get(0);
+        int cores = Math.max(2, Integer.parseInt(online.replaceAll(".*\\D", "")) + 1);
+        var found = Pattern.compile(" NewSize += (\\d+)").matcher(flags("KAFKA_OPTS", "-XX:+PrintFlagsFinal"));
+        assertTrue(found.find());
+        long young = Long.parseLong(found.group(1));
+        assertTrue(young >= 20 * MIB && young <= (8 + 8L * cores) * MIB, young + " bytes for " + cores + " cores");
     }
 
     private long heap(String options) throws Exception {
