@@ -7,6 +7,7 @@ import io.barnabas.metadata.image.BrokerImage;
 import io.barnabas.metadata.image.MetadataChange;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
+import io.barnabas.metadata.image.TopicImage;
 import org.slf4j.Logger;
 
 /**
@@ -15,6 +16,9 @@ import org.slf4j.Logger;
  */
 public final class StateChangeLog {
     private static final Logger LOG = Logging.bulkLogger(Logging.STATE_CHANGES);
+
+    /** On a broker with more, consecutive partitions that change in the same way share a line, except at DEBUG. */
+    private static final int MAX_REPLICAS_WITH_OWN_LINES = 10_000;
 
     private final int brokerId;
 
@@ -37,27 +41,63 @@ public final class StateChangeLog {
         for (var topic : change.deletedTopics()) {
             LOG.info("[Broker id={}] Topic {} with id {} is deleted", brokerId, topic.name(), topic.id());
         }
+        boolean joins =
+                change.after().topics().replicasOn(brokerId) > MAX_REPLICAS_WITH_OWN_LINES && !LOG.isDebugEnabled();
         for (var topic : change.topics()) {
-            var known = change.before().topics().byId(topic.id());
-            for (var after : change.partitions(topic)) {
-                var before = known == null ? null : known.partition(after.partition());
-                if (before == null || before.partitionEpoch() != after.partitionEpoch()) {
-                    log(topic.name(), before == null ? after : before, after);
-                }
+            logPartitions(change, topic, joins);
+        }
+    }
+
+    private void logPartitions(MetadataChange change, TopicImage topic, boolean joins) {
+        var known = change.before().topics().byId(topic.id());
+        PartitionStep first = null;
+        int last = -1;
+        for (var after : change.partitions(topic)) {
+            var before = known == null ? null : known.partition(after.partition());
+            if (before != null && before.partitionEpoch() == after.partitionEpoch()) {
+                continue;
             }
+            var step = new PartitionStep(before == null ? after : before, after);
+            if (first == null) {
+                first = step;
+            } else if (!joins || after.partition() != last + 1 || !step.looksLike(first)) {
+                log(topic.name(), first, last);
+                first = step;
+            }
+            last = after.partition();
+        }
+        if (first != null) {
+            log(topic.name(), first, last);
         }
     }
 
-    private void log(String topic, PartitionImage before, PartitionImage after) {
-        if (before.replicas().contains(brokerId) || after.replicas().contains(brokerId)) {
-            LOG.info(line(topic, before, after));
+    private record PartitionStep(PartitionImage before, PartitionImage after) {
+        boolean looksLike(PartitionStep other) {
+            return lookAlike(before, other.before) && lookAlike(after, other.after);
+        }
+
+        private static boolean lookAlike(PartitionImage one, PartitionImage other) {
+            return one.leader() == other.leader()
+                    && one.leaderEpoch() == other.leaderEpoch()
+                    && one.partitionEpoch() == other.partitionEpoch()
+                    && one.recovering() == other.recovering()
+                    && one.isr().equals(other.isr())
+                    && one.elr().equals(other.elr())
+                    && one.replicas().equals(other.replicas());
+        }
+    }
+
+    private void log(String topic, PartitionStep first, int last) {
+        if (first.before.replicas().contains(brokerId) || first.after.replicas().contains(brokerId)) {
+            LOG.info(line(topic, first.before, first.after, last));
         } else if (LOG.isDebugEnabled()) {
-            LOG.debug(line(topic, before, after));
+            LOG.debug(line(topic, first.before, first.after, last));
         }
     }
 
-    private String line(String topic, PartitionImage before, PartitionImage after) {
+    private String line(String topic, PartitionImage before, PartitionImage after, int last) {
         return "[Broker id=" + brokerId + "] Partition " + topic + "-" + after.partition()
+                + (last == after.partition() ? "" : " to " + topic + "-" + last)
                 + ": leader " + shown(before, after, PartitionImage::leader)
                 + ", ISR " + shown(before, after, PartitionImage::isr)
                 + ", ELR " + shown(before, after, PartitionImage::elr)

@@ -2,6 +2,7 @@ package io.barnabas.broker.controlplane.publisher;
 
 import java.util.List;
 import java.util.logging.Level;
+import java.util.stream.IntStream;
 
 import io.barnabas.broker.logging.Logging;
 import io.barnabas.broker.testing.CapturedLog;
@@ -30,10 +31,10 @@ class StateChangeLogTest {
                     .leaderEpoch(0)
                     .partitionEpoch(0));
 
-    private static List<String> lines(int broker, Level level, ApiMessage change) {
+    private static List<String> lines(int broker, Level level, ApiMessage... changes) {
         try (var log = CapturedLog.of(Logging.STATE_CHANGES)) {
             Logging.setLevel(Logging.STATE_CHANGES, level);
-            new StateChangeLog(broker).apply(MetadataChange.of(IMAGE, List.of(change), 5));
+            new StateChangeLog(broker).apply(MetadataChange.of(IMAGE, List.of(changes), 5));
             return log.lines().stream()
                     .map(line -> line.substring(line.indexOf("] ") + 2))
                     .toList();
@@ -51,6 +52,23 @@ class StateChangeLogTest {
         assertEquals(expected, lines(1, Level.INFO, election));
         assertEquals(List.of(), lines(3, Level.INFO, election));
         assertEquals(expected, lines(3, Level.FINE, election));
+    }
+
+    @Test
+    void onACrowdedBrokerEqualChangesOfConsecutivePartitionsShareALine() {
+        var first = IMAGE.topics().byId(ID).partition(0);
+        var added = IntStream.rangeClosed(1, 10_000)
+                .mapToObj(number -> first.toRecord(ID).partitionId(number).leader(number == 7 ? 2 : 1))
+                .toArray(ApiMessage[]::new);
+
+        assertEquals(
+                List.of(
+                        "Partition t-1 to t-6: leader 1",
+                        "Partition t-7: leader 2",
+                        "Partition t-8 to t-10000: leader 1"),
+                lines(1, Level.INFO, added).stream()
+                        .map(line -> line.substring(0, line.indexOf(',')))
+                        .toList());
     }
 
     @Test
