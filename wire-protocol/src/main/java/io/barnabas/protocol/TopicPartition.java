@@ -17,7 +17,8 @@ public record TopicPartition(String topic, int partition) implements Comparable<
 
     @Override
     public int hashCode() {
-        return 31 * topic.hashCode() + partition;
+        // With the usual factor, t1-31 and t2-0 would collide, and so would most partitions of numbered topics.
+        return 1_000_003 * topic.hashCode() + partition;
     }
 
     /** Also the name of the partition's directory. */

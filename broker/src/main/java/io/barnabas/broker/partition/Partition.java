@@ -50,7 +50,7 @@ public final class Partition {
     private volatile MirrorReplica mirroring;
 
     private volatile Leadership leadership = Leadership.NONE;
-    private volatile EpochLimit removalLimit = new EpochLimit(-1, RemovalLimit.UNKNOWN);
+    private volatile EpochLimit removalLimit = EpochLimit.NONE;
     private volatile int minInsyncReplicas;
 
     Partition(
@@ -62,7 +62,7 @@ public final class Partition {
             Replication replication,
             int minInsyncReplicas) {
         this.id = id;
-        this.name = new TopicPartition(id.topic(), id.partition());
+        this.name = log.partition();
         this.worker = worker;
         this.log = log;
         this.telemetry = telemetry;
@@ -475,5 +475,7 @@ public final class Partition {
         return name.toString();
     }
 
-    private record EpochLimit(int leaderEpoch, RemovalLimit limit) {}
+    private record EpochLimit(int leaderEpoch, RemovalLimit limit) {
+        static final EpochLimit NONE = new EpochLimit(-1, RemovalLimit.UNKNOWN);
+    }
 }

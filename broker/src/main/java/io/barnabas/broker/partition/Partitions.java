@@ -178,7 +178,7 @@ public final class Partitions {
                     replication,
                     order.minInsyncReplicas());
             partition.worker().writesTo(log.directory());
-            online.put(name, partition);
+            online.put(partition.name(), partition);
             if (stopping) {
                 partition.leading().handOver();
             }

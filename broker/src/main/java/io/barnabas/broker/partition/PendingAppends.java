@@ -11,7 +11,10 @@ final class PendingAppends {
     private static final Logger LOG = LoggerFactory.getLogger(PendingAppends.class);
 
     private final Partition partition;
-    private final ArrayDeque<Append> appends = new ArrayDeque<>(0);
+
+    /** Null until the first append. Most partitions use one of their three queues at most. */
+    private ArrayDeque<Append> appends;
+
     /** How many of the last appends have come since {@link #awaitFollowers}. */
     private int fresh;
 
@@ -21,8 +24,11 @@ final class PendingAppends {
 
     /** @param lastOffset the offset of the last record */
     void add(long lastOffset, Completion done) {
+        if (appends == null) {
+            appends = new ArrayDeque<>(1);
+        }
         var append = new Append(lastOffset, done);
-        if (!appends.isEmpty() && lastOffset < appends.peek().lastOffset) {
+        if (!isEmpty() && lastOffset < appends.peek().lastOffset) {
             // A batch that was sent again need not wait for the appends after it.
             appends.addFirst(append);
         } else {
@@ -33,7 +39,7 @@ final class PendingAppends {
 
     /** Tells the new appends that the leader has written them. */
     void awaitFollowers() {
-        if (fresh == 1 && !appends.isEmpty()) {
+        if (fresh == 1 && !isEmpty()) {
             appends.peekLast().done.awaitsFollowers();
         } else if (fresh > 1) {
             for (var newest = appends.descendingIterator(); fresh > 0 && newest.hasNext(); fresh--) {
@@ -45,17 +51,17 @@ final class PendingAppends {
 
     /** Completes the appends whose records are all below this offset. */
     void completeBelow(long offset) {
-        while (!appends.isEmpty() && appends.peek().lastOffset < offset) {
+        while (!isEmpty() && appends.peek().lastOffset < offset) {
             finish(appends.poll(), ErrorCode.NONE);
         }
     }
 
     boolean isEmpty() {
-        return appends.isEmpty();
+        return appends == null || appends.isEmpty();
     }
 
     void failAll(ErrorCode error) {
-        while (!appends.isEmpty()) {
+        while (!isEmpty()) {
             finish(appends.poll(), error);
         }
     }

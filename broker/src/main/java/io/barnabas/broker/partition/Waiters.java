@@ -1,7 +1,5 @@
 package io.barnabas.broker.partition;
 
-import java.util.concurrent.locks.ReentrantLock;
-
 /**
  * The fetches that wait for new records of one partition. Any thread adds and removes them; the partition's worker
  * wakes them. This is a doubly linked list, so that a fetch leaves in constant time however many others wait.
@@ -10,8 +8,9 @@ public final class Waiters {
     /** The number of new bytes is not known. The waiters must read the log to learn it. */
     static final int ANY_NUMBER = Integer.MAX_VALUE;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    /** Also the lock of the list. */
     private final Ticket head = new Ticket(null);
+
     private volatile int count;
 
     public Waiters() {
@@ -64,8 +63,7 @@ public final class Waiters {
         if (count == 0) {
             return;
         }
-        lock.lock();
-        try {
+        synchronized (head) {
             boolean hasBytes = writtenBytes != 0 || committedBytes != 0 || stableBytes != 0;
             for (Ticket ticket = head.next, next; ticket != head; ticket = next) {
                 next = ticket.next;
@@ -79,8 +77,6 @@ public final class Waiters {
                     ticket.cancel();
                 }
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -113,8 +109,7 @@ public final class Waiters {
 
         /** Adds the waiter to the list, unless it is there. Check the log afterwards. */
         public void renew() {
-            lock.lock();
-            try {
+            synchronized (head) {
                 if (next == null) {
                     previous = head.previous;
                     next = head;
@@ -122,15 +117,12 @@ public final class Waiters {
                     head.previous = this;
                     count++;
                 }
-            } finally {
-                lock.unlock();
             }
         }
 
         /** Removes the waiter from the list, if it is there. */
         public void cancel() {
-            lock.lock();
-            try {
+            synchronized (head) {
                 if (next != null) {
                     previous.next = next;
                     next.previous = previous;
@@ -138,8 +130,6 @@ public final class Waiters {
                     next = null;
                     count--;
                 }
-            } finally {
-                lock.unlock();
             }
         }
     }

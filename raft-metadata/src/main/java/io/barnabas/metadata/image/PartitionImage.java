@@ -92,7 +92,7 @@ public record PartitionImage(
                 partition,
                 nextReplicas,
                 directories(change.directories() == null ? directories : change.directories(), nextReplicas.size()),
-                copy(change.isr(), isr),
+                nextReplicas.equals(change.isr()) ? nextReplicas : copy(change.isr(), isr),
                 copy(change.eligibleLeaderReplicas(), elr),
                 copy(change.lastKnownElr(), lastKnownElr),
                 copy(change.addingReplicas(), addingReplicas),

@@ -49,13 +49,26 @@ public final class CheckpointText {
         }
         var entries = new ArrayList<String[]>(lines.size() - HEADER_LINES);
         for (var line : lines.subList(HEADER_LINES, lines.size())) {
-            var fields = SPACE.split(line);
+            var fields = fieldsOf(line);
             if (fields.length != fieldsPerEntry) {
                 throw damaged(file, "the line '" + line + "' should have " + fieldsPerEntry + " fields");
             }
             entries.add(fields);
         }
         return entries;
+    }
+
+    /** Brokers write single spaces, which need no regular expression. */
+    private static String[] fieldsOf(String line) {
+        char before = ' ';
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            if (c < ' ' || (c == ' ' && before == ' ')) {
+                return SPACE.split(line);
+            }
+            before = c;
+        }
+        return line.split(" ");
     }
 
     /** @throws DamagedFileException if a field of the file is not a number */

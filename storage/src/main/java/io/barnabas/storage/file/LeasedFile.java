@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 import io.barnabas.protocol.wire.FileSource;
 
@@ -15,22 +15,22 @@ import io.barnabas.protocol.wire.FileSource;
  * before keep reading the same bytes.
  */
 public final class LeasedFile implements FileSource {
-    /** A whole path for each file would be the largest part of the heap of an idle log. */
-    private record FileLocation(Path directory, String name) {
-        Path path() {
-            return directory.resolve(name);
-        }
-    }
+    // Every idle log has four handles, so they consist of one object each.
+    private static final AtomicIntegerFieldUpdater<LeasedFile> HOLDS =
+            AtomicIntegerFieldUpdater.newUpdater(LeasedFile.class, "holds");
+    private static final AtomicIntegerFieldUpdater<LeasedFile> RESPONSES =
+            AtomicIntegerFieldUpdater.newUpdater(LeasedFile.class, "responses");
 
     private final OpenFiles set;
-    private volatile FileLocation location;
+    private volatile Path directory;
+    private String name;
     private volatile FileChannel channel;
     private volatile boolean usedLately;
     /** Number of leases, plus 1 while the set keeps the file open; 0 means that the file is closed. */
-    private final AtomicInteger holds = new AtomicInteger();
+    private volatile int holds;
 
     /** How many of the leases belong to responses. */
-    private final AtomicInteger responses = new AtomicInteger();
+    private volatile int responses;
 
     private boolean heldBySet;
 
@@ -39,15 +39,16 @@ public final class LeasedFile implements FileSource {
 
     LeasedFile(OpenFiles set, Path directory, String name) {
         this.set = set;
-        this.location = new FileLocation(directory, name);
+        this.directory = directory;
+        this.name = name;
     }
 
-    public Path path() {
-        return location.path();
+    public synchronized Path path() {
+        return directory.resolve(name);
     }
 
     public Path directory() {
-        return location.directory();
+        return directory;
     }
 
     /**
@@ -65,8 +66,8 @@ public final class LeasedFile implements FileSource {
     }
 
     private FileChannel acquire(boolean create) throws IOException {
-        for (int now = holds.get(); now > 0; now = holds.get()) {
-            if (holds.compareAndSet(now, now + 1)) {
+        for (int now = holds; now > 0; now = holds) {
+            if (HOLDS.compareAndSet(this, now, now + 1)) {
                 if (!usedLately) {
                     usedLately = true;
                 }
@@ -79,8 +80,8 @@ public final class LeasedFile implements FileSource {
     private FileChannel open(boolean create) throws IOException {
         boolean fresh;
         synchronized (this) {
-            for (int now = holds.get(); now > 0; now = holds.get()) {
-                if (holds.compareAndSet(now, now + 1)) {
+            for (int now = holds; now > 0; now = holds) {
+                if (HOLDS.compareAndSet(this, now, now + 1)) {
                     return channel;
                 }
             }
@@ -89,7 +90,7 @@ public final class LeasedFile implements FileSource {
                 channel = create ? set.disk().openOrCreate(path()) : set.disk().open(path());
             }
             heldBySet = true;
-            holds.set(2);
+            holds = 2;
         }
         set.opened(this, fresh);
         return channel;
@@ -149,7 +150,7 @@ public final class LeasedFile implements FileSource {
 
     @Override
     public void release() {
-        if (holds.decrementAndGet() == 0) {
+        if (HOLDS.decrementAndGet(this) == 0) {
             closeIfUnheld();
         }
     }
@@ -160,11 +161,11 @@ public final class LeasedFile implements FileSource {
      */
     public FileSource passToResponse() {
         while (true) {
-            int before = responses.get();
+            int before = responses;
             if (before == 0 && !set.addToResponses()) {
                 return null;
             }
-            if (responses.compareAndSet(before, before + 1)) {
+            if (RESPONSES.compareAndSet(this, before, before + 1)) {
                 return new ResponseLease();
             }
             if (before == 0) {
@@ -186,7 +187,7 @@ public final class LeasedFile implements FileSource {
 
         @Override
         public void release() {
-            if (responses.decrementAndGet() == 0) {
+            if (RESPONSES.decrementAndGet(LeasedFile.this) == 0) {
                 set.removeFromResponses();
             }
             LeasedFile.this.release();
@@ -204,7 +205,8 @@ public final class LeasedFile implements FileSource {
             if (exists) {
                 set.disk().rename(path(), to);
             }
-            location = new FileLocation(to.getParent(), to.getFileName().toString());
+            directory = to.getParent();
+            name = to.getFileName().toString();
             return exists;
         }
     }
@@ -216,7 +218,7 @@ public final class LeasedFile implements FileSource {
      */
     public void movedTo(Path directory) {
         synchronized (this) {
-            location = new FileLocation(directory, location.name());
+            this.directory = directory;
         }
     }
 
@@ -266,7 +268,7 @@ public final class LeasedFile implements FileSource {
             if (!heldBySet) {
                 return true;
             }
-            if (holds.get() > 1) {
+            if (holds > 1) {
                 return false;
             }
             heldBySet = false;
@@ -277,7 +279,7 @@ public final class LeasedFile implements FileSource {
 
     private void closeIfUnheld() {
         synchronized (this) {
-            if (holds.get() != 0 || channel == null) {
+            if (holds != 0 || channel == null) {
                 return;
             }
             try {

@@ -44,6 +44,9 @@ public final class OffsetIndex extends SortedEntries {
 
     /** Position of a batch at or before this offset, where a scan for the offset can start. Thread-safe. */
     public int positionBefore(long offset) throws IOException {
+        if (entries() == 0) {
+            return 0;
+        }
         long target = Math.min(offset - baseOffset, Integer.MAX_VALUE);
         // Taken before the search, so that what is found during a truncation is forgotten with it.
         var known = excerpts();

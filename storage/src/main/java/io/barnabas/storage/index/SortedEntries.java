@@ -21,6 +21,9 @@ abstract class SortedEntries {
     private static final ByteBuffer NO_ENTRIES = ByteBuffer.allocate(0);
 
     private static final class Tail {
+        /** Shared by the indexes of small segments. A tail without space is replaced, and never changed. */
+        private static final Tail[] EMPTY = {new Tail(0, NO_ENTRIES, 0), new Tail(1, NO_ENTRIES, 0)};
+
         final int firstEntry;
         final ByteBuffer bytes;
         volatile int count;
@@ -29,6 +32,10 @@ abstract class SortedEntries {
             this.firstEntry = firstEntry;
             this.bytes = bytes;
             this.count = count;
+        }
+
+        static Tail emptyAfter(int entries) {
+            return entries < EMPTY.length ? EMPTY[entries] : new Tail(entries, NO_ENTRIES, 0);
         }
     }
 
@@ -43,7 +50,7 @@ abstract class SortedEntries {
     SortedEntries(LeasedFile file, int entrySizeBytes, int entriesOnDisk) {
         this.file = file;
         this.entrySizeBytes = entrySizeBytes;
-        this.tail = new Tail(entriesOnDisk, NO_ENTRIES, 0);
+        this.tail = Tail.emptyAfter(entriesOnDisk);
     }
 
     /** The key of an entry at this position of a buffer. */
@@ -98,7 +105,7 @@ abstract class SortedEntries {
         writeTail();
         var now = tail;
         int all = now.firstEntry + now.count;
-        tail = new Tail(all, NO_ENTRIES, 0);
+        tail = Tail.emptyAfter(all);
         var channel = file.acquireOrCreate();
         try {
             if (channel.size() != (long) all * entrySizeBytes) {
@@ -142,7 +149,7 @@ abstract class SortedEntries {
             return;
         }
         fileChanged = true;
-        tail = new Tail(keep, NO_ENTRIES, 0);
+        tail = Tail.emptyAfter(keep);
         var channel = file.acquire();
         try {
             channel.truncate((long) keep * entrySizeBytes);

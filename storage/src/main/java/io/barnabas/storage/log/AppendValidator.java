@@ -15,7 +15,7 @@ import io.barnabas.protocol.record.TimestampType;
 /**
  * Validates batches and prepares them for the log: it writes offsets, leader epoch and append time into the buffer, and
  * compresses the batch again if the topic asks for another codec. The checks, their order, the error codes and the
- * messages are those of Kafka. The validator changes only the buffer. Only the log's owner uses this class, with one
+ * messages are those of Kafka. The validator changes only the buffer. Each thread has one
  * object for all appends: the result of a {@link #check} is valid until the next one.
  */
 final class AppendValidator {
@@ -25,14 +25,21 @@ final class AppendValidator {
     private static final int MAGIC_AT = 16;
     private static final byte CURRENT_MAGIC = 2;
 
-    private final TopicPartition partition;
+    private static final ThreadLocal<AppendValidator> OF_THREAD = ThreadLocal.withInitial(AppendValidator::new);
+
+    private TopicPartition partition;
     private final RecordBatch batch = new RecordBatch();
-    private final RecordChecks records;
+    private final RecordChecks records = new RecordChecks();
     private ByteBuffer storable;
 
-    AppendValidator(TopicPartition partition) {
-        this.partition = partition;
-        this.records = new RecordChecks(partition);
+    private AppendValidator() {}
+
+    /** The validator of this thread. One for each log would keep the last batch of every idle log in memory. */
+    static AppendValidator of(TopicPartition partition) {
+        var validator = OF_THREAD.get();
+        validator.partition = partition;
+        validator.records.partition(partition);
+        return validator;
     }
 
     /** The bytes to store, after a check that passed. */

@@ -17,7 +17,7 @@ import io.barnabas.storage.producer.ProducerLedger;
  * if necessary. A batch that is rejected changes nothing. Only the log's owner uses this class.
  */
 final class Appender {
-    private final AppendValidator validator;
+    private final TopicPartition partition;
     private final SegmentChain chain;
     private final ProducerLedger producers;
     private final LeaderEpochs epochs;
@@ -35,7 +35,7 @@ final class Appender {
     private long unwrittenBytes;
 
     Appender(TopicPartition partition, SegmentChain chain, ProducerLedger producers, LeaderEpochs epochs) {
-        this.validator = new AppendValidator(partition);
+        this.partition = partition;
         this.chain = chain;
         this.producers = producers;
         this.epochs = epochs;
@@ -51,6 +51,7 @@ final class Appender {
             long logStartOffset,
             long nowMs)
             throws IOException {
+        var validator = AppendValidator.of(partition);
         var rejected = validator.check(offered, chain.nextOffset(), leaderEpoch, origin, config, logStartOffset, nowMs);
         if (rejected != null) {
             return rejected;
@@ -63,7 +64,7 @@ final class Appender {
             return refused(check, logStartOffset);
         }
         epochs.assign(leaderEpoch, batch.baseOffset());
-        store(batch, config, config.rollMs(), nowMs);
+        store(batch, validator.storable(), config, config.rollMs(), nowMs);
         return new AppendResult.Appended(
                 batch.baseOffset(),
                 batch.lastOffset(),
@@ -78,6 +79,7 @@ final class Appender {
     AppendResult stageReplicated(
             ByteBuffer offered, int leaderEpoch, AppendOrigin origin, LogConfig config, long logStartOffset, long nowMs)
             throws IOException {
+        var validator = AppendValidator.of(partition);
         long first = chain.nextOffset();
         while (offered.hasRemaining()) {
             var rejected = validator.checkReplicated(offered, chain.nextOffset(), logStartOffset);
@@ -96,7 +98,7 @@ final class Appender {
                 epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
             }
             boolean isBacklog = origin == AppendOrigin.MIRROR && isCompactedBacklog(batch, config, nowMs);
-            store(batch, config, isBacklog ? Long.MAX_VALUE : config.rollMs(), nowMs);
+            store(batch, validator.storable(), config, isBacklog ? Long.MAX_VALUE : config.rollMs(), nowMs);
         }
         return new AppendResult.Appended(first, chain.nextOffset() - 1, -1, logStartOffset);
     }
@@ -121,21 +123,22 @@ final class Appender {
         return new AppendResult.Rejected(reject.error(), reject.message(), List.of(), logStartOffset);
     }
 
-    private void store(RecordBatch batch, LogConfig config, long rollMs, long nowMs) throws IOException {
+    private void store(RecordBatch batch, ByteBuffer storable, LogConfig config, long rollMs, long nowMs)
+            throws IOException {
         if (chain.mustRoll(batch, config, rollMs, nowMs)) {
             // If offsets are missing before a replicated batch, they belong to the new segment. After a crash, a gap
             // between two segments would look like a loss.
             boolean fits = batch.lastOffset() - chain.nextOffset() <= Integer.MAX_VALUE;
             roll(fits ? chain.nextOffset() : batch.baseOffset(), nowMs);
         }
-        int sizeBytes = validator.storable().remaining();
+        int sizeBytes = storable.remaining();
         // The index entries need less than 1/64 of the batch's size.
         unwrittenBytes += sizeBytes + sizeBytes / 64 + (chain.isAtStartOfSegment() ? NEW_SEGMENT_BYTES : 0);
         if (config.durability() == Durability.FSYNC) {
-            unjournaled.add(validator.storable().duplicate());
+            unjournaled.add(storable.duplicate());
             unwrittenBytes += sizeBytes;
         }
-        chain.stage(batch, validator.storable(), config.indexIntervalBytes());
+        chain.stage(batch, storable, config.indexIntervalBytes());
         var ended = producers.update(batch);
         if (ended.isPresent() && ended.get().aborted()) {
             chain.active().transactionIndex().append(ended.get().toIndexEntry());

@@ -44,19 +44,27 @@ public final class PartitionLog {
     public static final long NEVER_CLEANED = -1;
 
     private final LogState state;
-    private final Truncation truncation;
-    private final Trimming trimming;
-    private final CompactedSegments compacted;
+
     private final StagedTail staged;
     private final JournalledTail journalled;
 
     private PartitionLog(LogState state) {
         this.state = state;
-        this.truncation = new Truncation(state);
-        this.trimming = new Trimming(state, truncation);
-        this.compacted = new CompactedSegments(state);
-        this.staged = new StagedTail(state, truncation);
+        this.staged = new StagedTail(state, truncation());
         this.journalled = new JournalledTail(state);
+    }
+
+    // These parts have no state of their own, so an idle log does not keep them.
+    private Truncation truncation() {
+        return new Truncation(state);
+    }
+
+    private Trimming trimming() {
+        return new Trimming(state, truncation());
+    }
+
+    private CompactedSegments compacted() {
+        return new CompactedSegments(state);
     }
 
     /** Creates an empty log. Its files are created with the first record. */
@@ -596,7 +604,7 @@ public final class PartitionLog {
      */
     public boolean replaceSegments(List<Segment> old, Segment cleaned, int truncationsBefore, long nowMs)
             throws StorageException {
-        return compacted.replace(old, cleaned, truncationsBefore, nowMs);
+        return compacted().replace(old, cleaned, truncationsBefore, nowMs);
     }
 
     /** Makes the replacement of segments durable. Thread-safe. */
@@ -614,7 +622,7 @@ public final class PartitionLog {
 
     /** Like the other {@code cleanedUpTo}, and also sets {@link #remains}. */
     public void cleanedUpTo(long offset, CompactionLeftovers remains, int truncationsBefore) {
-        compacted.cleanedUpTo(offset, remains, truncationsBefore);
+        compacted().cleanedUpTo(offset, remains, truncationsBefore);
     }
 
     /** What the last compaction has left. Thread-safe. */
@@ -625,13 +633,13 @@ public final class PartitionLog {
     /** Removes all records at and above an offset, by whole batches. Durable when it returns. */
     public void truncateTo(long offset, long nowMs) throws StorageException {
         staged.writeOut(nowMs);
-        truncation.truncateTo(offset, nowMs);
+        truncation().truncateTo(offset, nowMs);
     }
 
     /** Removes all records; the log continues, empty, at an offset. Durable when it returns. */
     public void truncateFullyAndStartAt(long offset, long nowMs) throws StorageException {
         staged.writeOut(nowMs);
-        truncation.truncateFullyAndStartAt(offset, nowMs);
+        truncation().truncateFullyAndStartAt(offset, nowMs);
     }
 
     /**
@@ -642,7 +650,7 @@ public final class PartitionLog {
      * @return whether the log start offset moved
      */
     public boolean advanceLogStart(long offset) throws StorageException {
-        return trimming.advanceLogStart(offset);
+        return trimming().advanceLogStart(offset);
     }
 
     /**
@@ -677,7 +685,7 @@ public final class PartitionLog {
             return 0;
         }
         staged.writeOut(nowMs);
-        return trimming.deleteSegmentsUpTo(offset, nowMs);
+        return trimming().deleteSegmentsUpTo(offset, nowMs);
     }
 
     /**

@@ -22,14 +22,15 @@ final class RecordChecks {
     private static final int SHOWN_ERRORS = 3;
     private static final int ALWAYS_ALLOWED_RECORDS = 1_000_000;
 
-    private final TopicPartition partition;
+    private TopicPartition partition;
     private long maxTimestampMs;
     private boolean offsetsSequential;
     private List<RecordError> errors;
     private int errorCount;
     private boolean timestampError;
 
-    RecordChecks(TopicPartition partition) {
+    /** Sets the partition that error messages name. */
+    void partition(TopicPartition partition) {
         this.partition = partition;
     }
 

@@ -3,6 +3,7 @@ package io.barnabas.storage.producer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,10 @@ public final class ProducerLedger {
     private final ProducerMemory memory;
     private final ProducerSnapshots snapshots;
     private final Verifications verifications = new Verifications();
-    private final Map<Long, ProducerState> producers = new HashMap<>();
+
+    /** Shared and empty until the log has a producer. */
+    private Map<Long, ProducerState> producers = Collections.emptyMap();
+
     private final UnstableTransactions unstable = new UnstableTransactions();
 
     private ProducerSettings settings;
@@ -254,9 +258,16 @@ public final class ProducerLedger {
             sweepProducers = Math.max(FIRST_SWEEP_PRODUCERS, producers.size() / 2 * 3);
         }
         var state = new ProducerState(producerId);
-        producers.put(producerId, state);
+        put(state);
         countMemory();
         return state;
+    }
+
+    private void put(ProducerState state) {
+        if (producers.isEmpty()) {
+            producers = new HashMap<>();
+        }
+        producers.put(state.producerId(), state);
     }
 
     private Optional<CompletedTransaction> end(RecordBatch batch, ProducerState state) {
@@ -405,7 +416,7 @@ public final class ProducerLedger {
     private void restore(List<ProducerState> states, long nowMs) {
         for (var state : states) {
             if (!state.expired(nowMs, settings.idExpirationMs())) {
-                producers.put(state.producerId(), state);
+                put(state);
                 if (state.inTransaction()) {
                     unstable.open(state.transactionStart(), state.producerId());
                 }
@@ -451,6 +462,11 @@ public final class ProducerLedger {
      */
     public EarlierBatches earlierBatches() {
         return new EarlierBatches(producers.values());
+    }
+
+    /** Frees what only the loading of the log has needed. */
+    public void loaded() {
+        snapshots.forgetListing();
     }
 
     public OptionalLong latestSnapshotOffset() throws IOException {

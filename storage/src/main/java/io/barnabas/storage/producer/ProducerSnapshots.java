@@ -91,7 +91,7 @@ final class ProducerSnapshots {
     }
 
     void write(long offset, Collection<ProducerState> producers, boolean durable) throws IOException {
-        var known = offsets();
+
         var content = ByteBuffer.wrap(SnapshotCodec.encode(producers));
         try (var channel = disk.openOrCreate(file(offset))) {
             channel.truncate(0);
@@ -102,7 +102,14 @@ final class ProducerSnapshots {
                 Disk.force(channel);
             }
         }
-        known.add(offset);
+        if (offsets != null) {
+            offsets.add(offset);
+        }
+    }
+
+    /** Frees the list of the files, until it is needed again. */
+    void forgetListing() {
+        offsets = null;
     }
 
     /** The newest readable snapshot; deletes damaged ones. Empty if there is none. */

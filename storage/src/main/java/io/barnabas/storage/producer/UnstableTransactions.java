@@ -1,5 +1,7 @@
 package io.barnabas.storage.producer;
 
+import java.util.Collections;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -8,15 +10,16 @@ import java.util.TreeMap;
  */
 final class UnstableTransactions {
     /** Transactions without a marker: first offset to producer id. */
-    private final TreeMap<Long, Long> open = new TreeMap<>();
+    private SortedMap<Long, Long> open = Collections.emptySortedMap();
     /** Transactions whose marker the high watermark has not passed: first offset to marker offset. */
-    private final TreeMap<Long, Long> unreplicated = new TreeMap<>();
+    private SortedMap<Long, Long> unreplicated = Collections.emptySortedMap();
 
     boolean isEmpty() {
         return open.isEmpty() && unreplicated.isEmpty();
     }
 
     void open(long firstOffset, long producerId) {
+        allocate();
         open.put(firstOffset, producerId);
     }
 
@@ -26,6 +29,7 @@ final class UnstableTransactions {
      * @return the last stable offset once the high watermark has passed the marker
      */
     long end(long firstOffset, long markerOffset) {
+        allocate();
         open.remove(firstOffset);
         unreplicated.put(firstOffset, markerOffset);
         return open.isEmpty() ? markerOffset + 1 : open.firstKey();
@@ -49,7 +53,15 @@ final class UnstableTransactions {
     }
 
     void clear() {
-        open.clear();
-        unreplicated.clear();
+        open = Collections.emptySortedMap();
+        unreplicated = Collections.emptySortedMap();
+    }
+
+    /** Most logs never have a transaction. */
+    private void allocate() {
+        if (!(open instanceof TreeMap)) {
+            open = new TreeMap<>();
+            unreplicated = new TreeMap<>();
+        }
     }
 }

@@ -124,6 +124,7 @@ public final class LogLoader {
         epochs.truncateFromStart(logStart);
         ProducerRebuild.fillIndexes(producers, segments, logStart, reindexed, nowMs);
         ProducerRebuild.rebuild(producers, segments, logStart, nextOffset, rebuilt, nowMs);
+        producers.loaded();
         if (cleanShutdown) {
             // A log that nobody uses needs no descriptors.
             segments.forEach(Segment::discard);

@@ -217,7 +217,7 @@ public final class Segment {
 
     private int lastIndexedPosition() throws IOException {
         int position = offsetIndex.lastPosition();
-        return batches.beginsAt(position, offsetIndex.lastOffset()) ? position : 0;
+        return position > 0 && batches.beginsAt(position, offsetIndex.lastOffset()) ? position : 0;
     }
 
     /** Start of the first indexed batch that starts at or after a position; −1 if none is known. Thread-safe. */

@@ -56,6 +56,7 @@ public final class LogStore implements AutoCloseable {
     private final Set<PartitionLog> unused = ConcurrentHashMap.newKeySet();
 
     private final DeferredDeletes deletes = new DeferredDeletes();
+    private final LogContext.Lowering lowering = this::checkpoint;
     private final Map<LogDirectory, Journal> journals = new HashMap<>();
     private final Map<LogDirectory, Checkpoints> checkpoints = new HashMap<>();
     private final RenamedLogs renamedLogs = new RenamedLogs(this);
@@ -229,7 +230,7 @@ public final class LogStore implements AutoCloseable {
                 deletes,
                 journal(directory),
                 config.producerSettings(),
-                LogContext.isCopy(path) ? this::checkpointUnlessFull : this::checkpoint);
+                LogContext.isCopy(path) ? this::checkpointUnlessFull : lowering);
     }
 
     List<LogDirectory> online() {
