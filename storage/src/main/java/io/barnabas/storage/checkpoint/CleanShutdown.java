@@ -15,13 +15,17 @@ import io.barnabas.storage.file.Disk;
  */
 public final class CleanShutdown {
     public static final String FILE = ".kafka_cleanshutdown";
+
+    /** Follows the marker in a directory with many logs, and is worthless without it. */
+    public static final String SUMMARY_FILE = "barnabas-shutdown-summary";
+
     public static final long UNKNOWN_EPOCH = -1;
 
     private static final Pattern EPOCH = Pattern.compile("\"brokerEpoch\"\\s*:\\s*(-?\\d{1,19})");
 
     private CleanShutdown() {}
 
-    /** Writes the marker, durably. Must be the last step of closing a directory. */
+    /** Writes the marker, durably. Precondition: all logs and checkpoints of the directory are durable. */
     public static void mark(Disk disk, Path logDirectory, long brokerEpoch) throws IOException {
         var text = "{\"version\":0,\"brokerEpoch\":" + brokerEpoch + "}";
         disk.replace(logDirectory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
@@ -50,6 +54,10 @@ public final class CleanShutdown {
      * @return whether there was a marker
      */
     public static boolean consume(Disk disk, Path logDirectory) throws IOException {
+        var summary = logDirectory.resolve(SUMMARY_FILE);
+        if (disk.exists(summary)) {
+            disk.delete(summary);
+        }
         if (!disk.delete(logDirectory.resolve(FILE))) {
             return false;
         }

@@ -110,6 +110,27 @@ public final class LeaderEpochs {
         return loaded;
     }
 
+    /** Like {@link #load}, for a file whose content is known from {@link #stored}. */
+    public static LeaderEpochs known(Disk disk, Path partitionDirectory, List<EpochStart> content) {
+        var entries = NONE;
+        for (var start : content) {
+            entries = entries.with(start.epoch(), start.offset());
+        }
+        var known = new LeaderEpochs(disk, partitionDirectory);
+        known.entries = entries;
+        known.stored = entries;
+        return known;
+    }
+
+    /** What the file holds; empty if that is not known. */
+    public synchronized List<EpochStart> stored() {
+        var content = new ArrayList<EpochStart>();
+        for (int i = 0; stored != null && i < stored.size(); i++) {
+            content.add(new EpochStart(stored.epochs[i], stored.starts[i]));
+        }
+        return content;
+    }
+
     private static Entries read(Disk disk, Path file) throws IOException {
         var entries = NONE;
         for (var fields : CheckpointText.read(disk, file, FIELDS)) {

@@ -50,6 +50,9 @@ public interface Disk {
 
     long lastModifiedMs(Path file) throws IOException;
 
+    /** Empty if the file cannot be examined, or if its file system has no inodes. */
+    Optional<FileStamp> stamp(Path file);
+
     /** Names of all entries of a directory, sorted. */
     List<String> list(Path directory) throws IOException;
 

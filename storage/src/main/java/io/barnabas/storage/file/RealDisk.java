@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
@@ -65,6 +67,17 @@ public final class RealDisk implements Disk {
     @Override
     public long lastModifiedMs(Path file) throws IOException {
         return Files.getLastModifiedTime(file).toMillis();
+    }
+
+    @Override
+    public Optional<FileStamp> stamp(Path file) {
+        try {
+            var found = Files.readAttributes(file, "unix:ino,ctime,size");
+            long changedNanos = ((FileTime) found.get("ctime")).to(TimeUnit.NANOSECONDS);
+            return Optional.of(new FileStamp((Long) found.get("ino"), changedNanos, (Long) found.get("size")));
+        } catch (IOException | UnsupportedOperationException e) {
+            return Optional.empty();
+        }
     }
 
     @Override

@@ -83,6 +83,11 @@ final class SparingDisk implements Disk {
     }
 
     @Override
+    public Optional<FileStamp> stamp(Path file) {
+        return disk.stamp(file);
+    }
+
+    @Override
     public boolean exists(Path path) {
         return disk.exists(path);
     }

@@ -2,6 +2,7 @@ package io.barnabas.storage.log;
 
 import java.io.IOException;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.barnabas.protocol.TopicIdPartition;
@@ -10,6 +11,7 @@ import io.barnabas.storage.epoch.LeaderEpochs;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.recovery.LoadedLog;
+import io.barnabas.storage.recovery.LogSummary;
 import io.barnabas.storage.recovery.ProducerRebuild;
 
 /**
@@ -146,6 +148,34 @@ final class LogState {
     void rebuildProducers(long endOffset, long nowMs) throws IOException {
         ProducerRebuild.rebuild(producers, chain.all(), logStartOffset, endOffset, Collections.emptySortedSet(), nowMs);
         producers.highWatermark(highWatermark);
+    }
+
+    /** See {@link PartitionLog#summary}. */
+    Optional<LogSummary> summary() throws IOException {
+        var active = chain.active();
+        var stored = epochs.stored();
+        // After a truncation, the log may end above its last batch.
+        if (truncations > 0
+                || active.sizeBytes() == 0
+                || active.hasWrongIndex()
+                || stored.isEmpty()
+                || !topicId.isDurable()) {
+            return Optional.empty();
+        }
+        var maxTimestamp = active.maxTimestamp();
+        return context.disk()
+                .stamp(active.log().path())
+                .filter(records -> records.sizeBytes() == active.sizeBytes())
+                .map(records -> new LogSummary(
+                        active.baseOffset(),
+                        records,
+                        active.offsetIndex().entries(),
+                        active.timeIndex().entries(),
+                        maxTimestamp,
+                        chain.nextOffset(),
+                        topicId.id(),
+                        producers.producerCount() > 0,
+                        stored));
     }
 
     /** Throws if the log was removed or its directory is offline. Called before every change. */

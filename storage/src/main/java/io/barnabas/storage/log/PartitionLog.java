@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -24,6 +25,7 @@ import io.barnabas.storage.producer.LastRecord;
 import io.barnabas.storage.producer.ProducerLedger;
 import io.barnabas.storage.recovery.LoadedLog;
 import io.barnabas.storage.recovery.LogLoader;
+import io.barnabas.storage.recovery.LogSummary;
 import io.barnabas.storage.retention.Retention;
 import io.barnabas.storage.segment.Segment;
 
@@ -81,6 +83,7 @@ public final class PartitionLog {
      *
      * @param compacted {@code LogStoreConfig.compacted}
      * @param cleanedOffset the last checkpointed cleaned offset, −1 if there is none
+     * @param summary null, or what a clean shutdown has noted about files that are still the same
      * @param scannedBytes called now and then during a recovery, with the number of bytes read since the last call
      */
     public static PartitionLog load(
@@ -92,6 +95,7 @@ public final class PartitionLog {
             long highWatermark,
             long cleanedOffset,
             boolean cleanShutdown,
+            LogSummary summary,
             long nowMs,
             LongConsumer scannedBytes)
             throws IOException {
@@ -106,8 +110,13 @@ public final class PartitionLog {
                 cleanShutdown,
                 nowMs,
                 scannedBytes);
-        var loaded = loader.load(LeaderEpochs.load(context.disk(), context.path()), ledger(context));
-        var idFile = TopicIdFile.load(context.disk(), context.path(), cleanShutdown);
+        var epochs = summary != null
+                ? LeaderEpochs.known(context.disk(), context.path(), summary.epochs())
+                : LeaderEpochs.load(context.disk(), context.path());
+        var loaded = loader.load(epochs, ledger(context), summary);
+        var idFile = summary != null
+                ? TopicIdFile.known(context.disk(), context.path(), summary.topicId())
+                : TopicIdFile.load(context.disk(), context.path(), cleanShutdown);
         return new PartitionLog(
                 new LogState(context, idFile, config, loaded, highWatermark, cleanedOffset, cleanShutdown, nowMs));
     }
@@ -713,6 +722,11 @@ public final class PartitionLog {
         } catch (IOException e) {
             throw state.context.directory().failUnlessFull("Cannot close " + partition(), e);
         }
+    }
+
+    /** Empty if the next start should read the files. Precondition: {@link #close} has succeeded. */
+    public Optional<LogSummary> summary() throws IOException {
+        return state.summary();
     }
 
     /** Closes all files without writing anything. */

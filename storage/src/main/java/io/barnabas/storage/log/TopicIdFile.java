@@ -54,6 +54,17 @@ final class TopicIdFile {
         return loaded;
     }
 
+    /** For a durable file whose content is known. */
+    static TopicIdFile known(Disk disk, Path directory, Uuid id) {
+        var known = new TopicIdFile(disk, directory, id, true);
+        known.durable = true;
+        return known;
+    }
+
+    synchronized boolean isDurable() {
+        return durable;
+    }
+
     /** {@link Uuid#ZERO} if unknown. */
     Uuid id() {
         return id;

@@ -464,6 +464,13 @@ public final class ProducerLedger {
         return new EarlierBatches(producers.values());
     }
 
+    /** Like the first {@link #reload}, for a log that is known to have no producers. Reads no snapshot. */
+    public void loadEmpty(long logStartOffset, long logEndOffset, long nowMs) throws IOException {
+        cutSnapshotsAbove(logEndOffset);
+        endOffset = logEndOffset;
+        reload(logStartOffset, logEndOffset, nowMs);
+    }
+
     /** Frees what only the loading of the log has needed. */
     public void loaded() {
         snapshots.forgetListing();

@@ -19,20 +19,19 @@ final class Leftovers {
     private Leftovers() {}
 
     /** Returns the names that the directory has afterwards. */
-    static List<String> clear(Disk disk, Path directory) throws IOException {
-        var names = disk.list(directory);
+    static List<String> clear(Disk disk, Path directory, List<String> names) throws IOException {
         for (var name : names) {
             if (name.endsWith(SegmentNames.DELETED)
                     || name.endsWith(SegmentNames.CLEANED)
                     || name.endsWith(SegmentNames.SWAP)) {
-                clear(disk, directory, names);
+                remove(disk, directory, names);
                 return disk.list(directory);
             }
         }
         return names;
     }
 
-    private static void clear(Disk disk, Path directory, List<String> names) throws IOException {
+    private static void remove(Disk disk, Path directory, List<String> names) throws IOException {
         long firstCleaned = Long.MAX_VALUE;
         var swaps = new ArrayList<String>();
         for (var name : names) {

@@ -40,6 +40,10 @@ public final class LogLoader {
     private final long nowMs;
     private final LongConsumer scannedBytes;
     private final List<Segment> segments = new ArrayList<>();
+
+    /** Null if the active segment must be read. */
+    private LogSummary summary;
+
     /** Base offsets of the segments that were recovered after a crash. */
     private final TreeSet<Long> rebuilt = new TreeSet<>();
     /** Base offsets of the other segments whose indexes were rebuilt. */
@@ -74,15 +78,19 @@ public final class LogLoader {
         this.scannedBytes = scannedBytes;
     }
 
-    public LoadedLog load(LeaderEpochs epochs, ProducerLedger producers) throws IOException {
-        var names = new TreeSet<>(Leftovers.clear(files.disk(), directory));
+    /** @param known null, or a summary that fits the files */
+    public LoadedLog load(LeaderEpochs epochs, ProducerLedger producers, LogSummary known) throws IOException {
+        var listed = files.disk().list(directory);
+        var names = new TreeSet<>(Leftovers.clear(files.disk(), directory, listed));
+        // A leftover of a compaction may have replaced the segment.
+        summary = names.containsAll(listed) ? known : null;
         boolean epochsKnown = epochs.size() > 0;
         loadSegments(names, epochs, producers);
         if (!epochsKnown && rebuilt.size() + reindexed.size() < segments.size()) {
             // These are only the epochs of the segments that were read through. Others may lie between them.
             epochs.clear();
         }
-        long nextOffset = segments.isEmpty() ? logStartCheckpoint : last().readNextOffset();
+        long nextOffset = nextOffset();
         if (nextOffset < logStartCheckpoint && cleanShutdown) {
             // After a clean shutdown a log never ends before its start offset. Trusting the checkpoint would delete all
             // records.
@@ -123,7 +131,11 @@ public final class LogLoader {
         epochs.truncateFromEnd(nextOffset);
         epochs.truncateFromStart(logStart);
         ProducerRebuild.fillIndexes(producers, segments, logStart, reindexed, nowMs);
-        ProducerRebuild.rebuild(producers, segments, logStart, nextOffset, rebuilt, nowMs);
+        if (summary != null && !summary.hasProducers()) {
+            producers.loadEmpty(logStart, nextOffset, nowMs);
+        } else {
+            ProducerRebuild.rebuild(producers, segments, logStart, nextOffset, rebuilt, nowMs);
+        }
         producers.loaded();
         if (cleanShutdown) {
             // A log that nobody uses needs no descriptors.
@@ -131,6 +143,36 @@ public final class LogLoader {
         }
         long trustedUpTo = cleanShutdown ? nextOffset : Math.min(recoveryPoint, nextOffset);
         return new LoadedLog(List.copyOf(segments), logStart, nextOffset, trustedUpTo, epochs, producers);
+    }
+
+    private long nextOffset() throws IOException {
+        if (summary != null) {
+            return summary.nextOffset();
+        }
+        return segments.isEmpty() ? logStartCheckpoint : last().readNextOffset();
+    }
+
+    /** Null if the summary is not that of this last segment, or if the transaction index is damaged. */
+    private Segment openSummarized(long base, TreeSet<String> names) throws IOException {
+        int transactions = transactions(base, names);
+        if (base != summary.baseOffset() || transactions < 0) {
+            return null;
+        }
+        var segment = Segment.existing(
+                files,
+                directory,
+                base,
+                Math.toIntExact(summary.records().sizeBytes()),
+                summary.offsetEntries(),
+                summary.timeEntries(),
+                transactions * TransactionIndex.ENTRY_SIZE_BYTES,
+                nowMs);
+        if (!segment.transactionIndex().isSane(Long.MAX_VALUE)) {
+            segment.discard();
+            return null;
+        }
+        segment.closedWith(summary.maxTimestamp());
+        return segment;
     }
 
     private Segment last() {
@@ -145,6 +187,10 @@ public final class LogLoader {
         }
         producers.deleteStraySnapshots(bases, names);
         var recovery = new SegmentRecovery(files, directory, indexIntervalBytes, epochs, scannedBytes);
+        var summarized = summary == null || bases.isEmpty() ? null : openSummarized(bases.get(bases.size() - 1), names);
+        if (summarized == null) {
+            summary = null;
+        }
         boolean cut = false;
         Loss loss = null;
         for (int i = 0; i < bases.size(); i++) {
@@ -154,6 +200,10 @@ public final class LogLoader {
                         files.disk().sizeBytes(directory.resolve(SegmentNames.name(base, SegmentNames.LOG))),
                         recovery.lastOffset(base));
                 deleteFiles(base);
+                continue;
+            }
+            if (summarized != null && base == summarized.baseOffset()) {
+                segments.add(summarized);
                 continue;
             }
             boolean trusted = cleanShutdown || i + 1 < bases.size() && bases.get(i + 1) <= recoveryPoint;
@@ -236,12 +286,7 @@ public final class LogLoader {
         boolean isLast = nextBase == Long.MAX_VALUE;
         int offsetEntries = entries(base, SegmentNames.INDEX, OffsetIndex.ENTRY_SIZE_BYTES, names);
         int timeEntries = entries(base, SegmentNames.TIME_INDEX, TimeIndex.ENTRY_SIZE_BYTES, names);
-        int transactions = 0;
-        if (names.contains(SegmentNames.name(base, SegmentNames.TXN_INDEX))) {
-            transactions = entries(base, SegmentNames.TXN_INDEX, TransactionIndex.ENTRY_SIZE_BYTES, names);
-            // The file is created with its first entry. If it is empty, that entry was lost.
-            transactions = transactions == 0 ? -1 : transactions;
-        }
+        int transactions = transactions(base, names);
         long size = files.disk().sizeBytes(directory.resolve(SegmentNames.name(base, SegmentNames.LOG)));
         // If a truncation emptied the segment, a power loss after the clean stop may bring its old indexes back.
         boolean stale = size == 0 && (offsetEntries > 0 || timeEntries > 0 || transactions > 0);
@@ -270,6 +315,15 @@ public final class LogLoader {
         }
         LOG.warn("{}: rebuilding an index of segment {} that is missing, damaged or not readable", directory, base);
         return null;
+    }
+
+    private int transactions(long base, TreeSet<String> names) throws IOException {
+        if (!names.contains(SegmentNames.name(base, SegmentNames.TXN_INDEX))) {
+            return 0;
+        }
+        int transactions = entries(base, SegmentNames.TXN_INDEX, TransactionIndex.ENTRY_SIZE_BYTES, names);
+        // The file is created with its first entry. If it is empty, that entry was lost.
+        return transactions == 0 ? -1 : transactions;
     }
 
     private int entries(long base, String suffix, int entrySizeBytes, TreeSet<String> names) throws IOException {

@@ -241,6 +241,16 @@ public final class Segment {
         return maxTimestamp != null;
     }
 
+    /** Takes the place of {@link #hasFittingIndexes}, if the files are known to be as they were closed. */
+    public void closedWith(TimeIndex.Entry knownMaxTimestamp) {
+        maxTimestamp = knownMaxTimestamp;
+    }
+
+    /** Whether a read has found an index to be wrong. */
+    public boolean hasWrongIndex() {
+        return misfitTold;
+    }
+
     private void warnOfWrongIndex(LeasedFile index) {
         if (!misfitTold) {
             misfitTold = true;

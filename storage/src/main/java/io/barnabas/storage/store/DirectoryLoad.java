@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 
@@ -19,6 +20,7 @@ import io.barnabas.storage.file.FileFailure;
 import io.barnabas.storage.file.StorageException;
 import io.barnabas.storage.log.LogContext;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.recovery.ShutdownSummary;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,7 +129,10 @@ final class DirectoryLoad {
                                 found.size(),
                                 directory);
             }
-            var saved = new Saved(checkpoints, marked);
+            var saved = new Saved(
+                    checkpoints,
+                    marked,
+                    marked ? ShutdownSummary.read(directory.disk(), directory.path(), found.size()) : Optional.empty());
             recoveryPoints = saved.recoveryPoints;
             directory.partitions().addAndGet(found.size());
             var progress = new RecoveryProgress(directory, partitions, saved.recoveryPoints);
@@ -155,12 +160,14 @@ final class DirectoryLoad {
     /** The contents of the directory's checkpoints and its clean shutdown marker. */
     private static final class Saved {
         private final boolean clean;
+        private final Optional<ShutdownSummary> summary;
         private final Map<TopicPartition, Long> recoveryPoints;
         private final Map<TopicPartition, Long> logStarts;
         private final Map<TopicPartition, Long> highWatermarks;
         private final Map<TopicPartition, Long> cleaned;
 
-        Saved(Checkpoints checkpoints, boolean clean) {
+        Saved(Checkpoints checkpoints, boolean clean, Optional<ShutdownSummary> summary) {
+            this.summary = summary;
             this.clean = clean;
             recoveryPoints = checkpoints.recoveryPoints();
             logStarts = checkpoints.logStarts();
@@ -262,6 +269,9 @@ final class DirectoryLoad {
                 saved.highWatermarks.getOrDefault(partition, 0L),
                 saved.cleaned.getOrDefault(partition, PartitionLog.NEVER_CLEANED),
                 saved.clean,
+                saved.summary
+                        .flatMap(summary -> summary.take(partition, found.path()))
+                        .orElse(null),
                 clock.nowMs(),
                 scannedBytes);
     }

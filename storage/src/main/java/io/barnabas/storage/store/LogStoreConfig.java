@@ -59,7 +59,10 @@ public final class LogStoreConfig {
         return parts.recoveryThreadsPerDir;
     }
 
-    /** From so many changed logs in a directory on, a stop syncs the file system, which waits for other programs too. */
+    /**
+     * From so many changed logs in a directory on, a stop syncs the file system, which waits for other programs too.
+     * From so many logs on, it writes their summary.
+     */
     int bulkFlushLogs() {
         return parts.bulkFlushLogs;
     }

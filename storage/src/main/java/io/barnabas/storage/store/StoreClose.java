@@ -6,8 +6,11 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.barnabas.storage.checkpoint.CleanShutdown;
 import io.barnabas.storage.dir.LogDirectory;
+import io.barnabas.storage.file.FileFailure;
+import io.barnabas.storage.file.FileStamp;
 import io.barnabas.storage.log.BulkFlush;
 import io.barnabas.storage.log.PartitionLog;
+import io.barnabas.storage.recovery.ShutdownSummary.SummaryWriter;
 import io.barnabas.storage.runtime.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +64,21 @@ final class StoreClose {
         open.forEach(PartitionLog::abandon);
     }
 
+    private static void summarize(LogDirectory directory, List<PartitionLog> closed, FileStamp marker) {
+        try {
+            var writer = new SummaryWriter(marker);
+            for (var log : closed) {
+                log.summary().ifPresent(summary -> writer.add(log.partition(), summary));
+            }
+            writer.writeTo(directory.disk(), directory.path());
+        } catch (IOException e) {
+            LOG.warn(
+                    "The next start reads each log in {}, because their summary was not written. {}",
+                    directory,
+                    FileFailure.explain(e, directory.path()));
+        }
+    }
+
     private void finish(LogDirectory directory, List<PartitionLog> closing, boolean whole) throws IOException {
         if (whole) {
             store.journal(directory).close();
@@ -70,6 +88,12 @@ final class StoreClose {
         store.checkpoints(directory).write(closing);
         if (whole) {
             CleanShutdown.mark(directory.disk(), directory.path(), brokerEpoch);
+            if (closing.size() >= config.bulkFlushLogs()) {
+                directory
+                        .disk()
+                        .stamp(directory.path().resolve(CleanShutdown.FILE))
+                        .ifPresent(marker -> summarize(directory, closing, marker));
+            }
         } else {
             LOG.warn("Log directory {} has no space for a clean shutdown; the next start recovers its logs", directory);
         }

@@ -177,7 +177,17 @@ public final class StrayLogs {
         long recoveryPoint = bases.isEmpty() ? 0 : bases.get(bases.size() - 1);
         var context = store.context(id.topicPartition(), at.directory, at.path);
         return PartitionLog.load(
-                context, config, topic -> true, 0, recoveryPoint, 0, PartitionLog.NEVER_CLEANED, false, nowMs, n -> {});
+                context,
+                config,
+                topic -> true,
+                0,
+                recoveryPoint,
+                0,
+                PartitionLog.NEVER_CLEANED,
+                false,
+                null,
+                nowMs,
+                n -> {});
     }
 
     /**

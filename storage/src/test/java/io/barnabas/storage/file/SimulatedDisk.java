@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
+import io.barnabas.storage.checkpoint.CleanShutdown;
+
 /**
  * A disk in memory that loses as much in a crash as a real disk may. Bytes written since the last force of their file
  * are lost or torn. The last creates, renames and deletes since the last force of a directory are undone. Operations
@@ -197,6 +199,17 @@ public final class SimulatedDisk implements Disk {
             return found.file().size();
         }
         throw new NoSuchFileException(file.toString());
+    }
+
+    /** This disk has no clock. The marker of a shutdown is its newest file, and only a new size shows a change. */
+    @Override
+    public synchronized Optional<FileStamp> stamp(Path file) {
+        return node(file) instanceof FileNode found
+                ? Optional.of(new FileStamp(
+                        0,
+                        file.endsWith(CleanShutdown.FILE) ? 1 : 0,
+                        found.file().size()))
+                : Optional.empty();
     }
 
     @Override
