@@ -56,6 +56,9 @@ public final class BrokerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
     private static final long SHUTDOWN_WAIT_MS = 5_000;
 
+    /** What even a busy controller manages in a controlled shutdown. */
+    private static final int ELECTIONS_PER_MS = 5;
+
     private final BrokerConfig config;
     private final NodeConfig nodeConfig;
     private final BrokerEnvironment environment;
@@ -190,7 +193,8 @@ public final class BrokerServer implements AutoCloseable {
         missing.markOffline(logs, partitions());
         var position = parts.add(new PositionWriter(logs, readers));
         metadata.listen(parts.add(metadataPublisher(incarnationId, position)));
-        parts.add(() -> environment.await(lifecycle.stop(), SHUTDOWN_WAIT_MS));
+        parts.add(() -> environment.await(
+                lifecycle.stop(), SHUTDOWN_WAIT_MS + partitions().all().size() / ELECTIONS_PER_MS));
         parts.add(() -> environment.await(handOver(), 2 * SHUTDOWN_WAIT_MS));
         return lifecycle.start().thenCompose(cluster()::applied);
     }
