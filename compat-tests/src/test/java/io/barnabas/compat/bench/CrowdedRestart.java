@@ -22,6 +22,9 @@ record CrowdedRestart(Path home, int rounds, double scale, Figures figures) {
     private static final int TOPICS = 100;
     private static final int PER_TOPIC = 1_000;
     private static final List<String> FEW_DESCRIPTORS = List.of("prlimit", "--nofile=10000");
+    /** The controller admits partitions only with room for them to grow. */
+    private static final String HEAP_TO_CREATE = "-Xmx1280m";
+
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final int ENDED_BY_SIGTERM = 143;
 
@@ -46,10 +49,13 @@ record CrowdedRestart(Path home, int rounds, double scale, Figures figures) {
                 .toList();
         var name = "partitions-" + topics.size() * PER_TOPIC;
         try (var contender = Contender.startedBy(
-                FEW_DESCRIPTORS, List.of("-Xmx512m"), product, home.resolve(NAME + "-" + product))) {
+                FEW_DESCRIPTORS, List.of(HEAP_TO_CREATE), product, home.resolve(NAME + "-" + product))) {
             for (var topic : topics) {
                 Topics.create(contender, topic, PER_TOPIC);
             }
+            stop(contender);
+            contender.nodes().get(0).addJvmOption("-Xmx512m");
+            contender.start();
             for (int round = 1; round <= rounds; round++) {
                 for (var topic : topics) {
                     writeToEach(contender, topic);

@@ -12,9 +12,7 @@ public enum BarnabasVersion {
     /** The controller asks a leader to hand over before it elects another. */
     LEADER_HANDOVERS(1),
     /** No broker counts a new replica for min.insync.replicas before it is in sync. */
-    MOVES_BELOW_MIN_ISR(1),
-    /** An idle replica takes so little heap on every broker that the controller may admit more of them. */
-    SMALL_IDLE_REPLICAS(1);
+    MOVES_BELOW_MIN_ISR(1);
 
     public static final String FEATURE = "barnabas.version";
     /** The highest level that this release supports, with which new clusters begin. */

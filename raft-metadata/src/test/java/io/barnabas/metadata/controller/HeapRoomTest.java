@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 
 import io.barnabas.metadata.controller.limits.HeapRoom;
 import io.barnabas.metadata.controller.limits.PartitionHeap;
-import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.message.AlterPartitionReassignmentsRequest;
@@ -145,27 +144,6 @@ class HeapRoomTest {
         return decision.response().responses().get(0).partitions().stream()
                 .filter(partition -> partition.errorCode() == 0)
                 .count();
-    }
-
-    @Test
-    void onlyUnreplicatedPartitionsOfUpgradedClustersCountAsIdle() {
-        // What the serial collector reports for -Xmx512m.
-        image = MetadataImage.EMPTY.apply(registration(1, 494)).apply(registration(2, 494));
-        assertEquals(46, thousandsThatFit(List.of(1)));
-
-        image = image.apply(BarnabasVersion.latestRecord());
-        assertEquals(103, thousandsThatFit(List.of(1)));
-        assertEquals(46, thousandsThatFit(List.of(1, 2)));
-    }
-
-    private int thousandsThatFit(List<Integer> replicas) {
-        var room = new HeapRoom(image, new PartitionHeap(494 << 20));
-        var partitions = Collections.nCopies(1_000, new PartitionRecord().replicas(replicas));
-        int topics = 0;
-        while (room.addPartitions("t" + topics, partitions) == null) {
-            topics++;
-        }
-        return topics;
     }
 
     @Test

@@ -7,7 +7,6 @@ import java.util.TreeMap;
 
 import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.controller.decision.TopicNames;
-import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.protocol.ErrorCode;
 import io.barnabas.protocol.metadata.PartitionRecord;
@@ -89,31 +88,19 @@ public final class HeapRoom {
         return add(gains, topics, partitions, false);
     }
 
-    private long replicasOn(int broker, Map<Integer, Integer> gains) {
-        return (long) image.topics().replicasOn(broker) + added.getOrDefault(broker, 0) + gains.getOrDefault(broker, 0);
-    }
-
     private Refusal add(Map<Integer, Integer> gains, long nextTopics, long nextPartitions, boolean isNecessary) {
-        long ofAll = 0;
-        for (var broker : image.cluster().brokers()) {
-            ofAll += replicasOn(broker.id(), gains);
-        }
         for (var gain : gains.entrySet()) {
             int id = gain.getKey();
             var heap = PartitionHeap.of(image.cluster().broker(id));
             if (heap == null) {
                 continue;
             }
-            long replicas = replicasOn(id, gains);
+            long replicas = (long) image.topics().replicasOn(id) + added.getOrDefault(id, 0) + gain.getValue();
             long most = isNecessary || gain.getValue() == 0
                     ? heap.maxReplicasIfNecessary(nextTopics, nextPartitions)
                     : heap.maxReplicas(nextTopics, nextPartitions);
             long displaced = heap.replicasDisplacedBy(settings.bytes());
             most -= displaced;
-            if (BarnabasVersion.SMALL_IDLE_REPLICAS.isEnabled(image)) {
-                // At least so many partitions have no replica on another broker.
-                most += PartitionHeap.replicasGainedBy(Math.min(replicas, nextPartitions - (ofAll - replicas)));
-            }
             if (replicas > most) {
                 return new Refusal(
                         ErrorCode.POLICY_VIOLATION,

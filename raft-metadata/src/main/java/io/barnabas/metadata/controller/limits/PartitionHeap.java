@@ -15,13 +15,6 @@ public record PartitionHeap(long heapBytes) {
     private static final long REPLICA_BYTES = 6_656;
     private static final long PARTITION_BYTES = 512;
     private static final long TOPIC_BYTES = 1_024;
-
-    /** A replica with one segment, and with neither followers nor a leader to fetch from. */
-    private static final long IDLE_REPLICA_BYTES = 2_560;
-
-    /** So many replicas of a broker never count as idle. */
-    private static final long BUSY_REPLICAS = 4_000;
-
     /** What a node needs without any partition. */
     private static final long BASE_BYTES = 16 << 20;
 
@@ -65,11 +58,6 @@ public record PartitionHeap(long heapBytes) {
     /** Like {@link #maxReplicas}, for the topics of a user whose rights are confined to them. */
     long maxReplicasOfUser(long topics, long partitions) {
         return replicasWithin(percent(PARTITIONS_OF_USER_PERCENT), topics, partitions);
-    }
-
-    /** How many more replicas fit than {@link #maxReplicas} says, if so many are the only ones of their partitions. */
-    static long replicasGainedBy(long unreplicated) {
-        return Math.max(0, unreplicated - BUSY_REPLICAS) * (REPLICA_BYTES - IDLE_REPLICA_BYTES) / REPLICA_BYTES;
     }
 
     /** How many replicas fewer fit, because the settings take more than their own room. */
