@@ -320,7 +320,13 @@ public final class Controller implements AutoCloseable {
     }
 
     public CompletionStage<BrokerHeartbeatResponse> heartbeat(BrokerHeartbeatRequest request) {
-        return call(now -> brokers.heartbeat(now, request, clockMs.getAsLong()));
+        return enqueue(stage -> {
+            decide(now -> brokers.heartbeat(now, request, clockMs.getAsLong()), stage);
+            var broker = stage.isDone() ? null : uncommitted.image().cluster().broker(request.brokerId());
+            if (broker != null && broker.epoch() == request.brokerEpoch()) {
+                uncommitted.whenCommitted(sessions.awaitsResponse(broker, clockMs));
+            }
+        });
     }
 
     public CompletionStage<FullLogDirsResponse> fullLogDirs(FullLogDirsRequest request) {

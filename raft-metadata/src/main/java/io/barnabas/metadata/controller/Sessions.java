@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +24,10 @@ final class Sessions {
         final long brokerEpoch;
         /** Start of the session timeout, normally the last heartbeat; NEVER if there is no session. */
         long lastHeardMs = Observations.NEVER;
+        /** How many of its heartbeats wait for a commit. */
+        int unanswered;
+        /** When the last of these was answered. */
+        long answeredMs = Observations.NEVER;
         /** The metadata index that the broker reported in its last heartbeat. */
         long metadataIndex = -1;
         /**
@@ -76,6 +81,27 @@ final class Sessions {
         session.metadataIndex = metadataIndex;
     }
 
+    /**
+     * Suspends the timeout until the result is notified. A broker sends no heartbeat while it waits for the response to
+     * its last one, and the changes of very many partitions can take longer to commit than a session lasts.
+     */
+    UncommittedDecisions.Waiter awaitsResponse(BrokerImage broker, LongSupplier clockMs) {
+        var session = of(broker);
+        session.unanswered++;
+        return new UncommittedDecisions.Waiter() {
+            @Override
+            public void committed() {
+                session.unanswered--;
+                session.answeredMs = clockMs.getAsLong();
+            }
+
+            @Override
+            public void lost(String reason) {
+                session.unanswered--;
+            }
+        };
+    }
+
     /** Ends the session of a broker whose process has ended or is about to end. */
     void end(BrokerImage broker) {
         of(broker).lastHeardMs = Observations.NEVER;
@@ -86,7 +112,7 @@ final class Sessions {
         return session != null
                 && session.brokerEpoch == broker.epoch()
                 && session.lastHeardMs != Observations.NEVER
-                && nowMs - session.lastHeardMs < timeoutMs
+                && (session.unanswered > 0 || nowMs - Math.max(session.lastHeardMs, session.answeredMs) < timeoutMs)
                 && !hasEnded(broker);
     }
 

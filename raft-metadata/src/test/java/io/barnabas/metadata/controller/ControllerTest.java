@@ -306,6 +306,30 @@ class ControllerTest {
         assertFalse(controller.image().cluster().broker(1).fenced());
     }
 
+    /** Otherwise a broker whose partitions take longer to change than a session lasts would be fenced again and again. */
+    @Test
+    void aBrokerIsNotSilentWhileItWaitsForItsResponse() throws Exception {
+        committed.replace(Deciders.cluster(1));
+        controller.leaderStarted(3);
+        controller.createTopics(topics("slow"));
+        var response = controller.heartbeat(beat(11));
+        controller.runWaiting();
+        aheadMs.addAndGet(Deciders.SESSION_MS + 1);
+        controller.runWaiting();
+
+        log.commitAtOnce();
+        log.commit(log.next());
+        controller.runWaiting();
+        assertFalse(get(response).isFenced());
+        aheadMs.addAndGet(Deciders.SESSION_MS / 4);
+        controller.runWaiting();
+        assertFalse(controller.image().cluster().broker(1).fenced());
+
+        aheadMs.addAndGet(Deciders.SESSION_MS);
+        controller.runWaiting();
+        assertTrue(controller.image().cluster().broker(1).fenced());
+    }
+
     @Test
     void anUnexpectedFailureDoesNotEndTheController() throws Exception {
         lead();
