@@ -160,6 +160,9 @@ class CrowdedClusterIT {
                         node.bootstrapServers(),
                         "max.request.size",
                         REQUEST_MAX_BYTES,
+                        // The JDK copies the whole rest of a request for each write that the socket takes.
+                        "send.buffer.bytes",
+                        -1,
                         "buffer.memory",
                         3L * REQUEST_MAX_BYTES),
                 new ByteArraySerializer(),
