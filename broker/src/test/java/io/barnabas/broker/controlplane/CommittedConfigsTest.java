@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * Checks that no config value in the metadata log can stop a broker, and that the broker refuses the values that it
  * would have to ignore, both in requests and in its file.
  */
-@Tag("slow")
+@Tag("long")
 class CommittedConfigsTest {
     private static final Map<String, String> FILE = Map.of(
             "process.roles", "broker,controller",

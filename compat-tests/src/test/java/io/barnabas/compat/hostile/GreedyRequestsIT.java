@@ -37,7 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * <p>The seed chooses the order in which the pools are filled, the lists that grow, and their sizes. {@code -Dgreedy.only=REGEX}
  * runs only the steps with such a name, and {@code -Dgreedy.release=FOLDER} runs another distribution.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(1_500)
 class GreedyRequestsIT {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("greedy.only", ""));
@@ -62,7 +62,6 @@ class GreedyRequestsIT {
         run(1, false);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("seeds")
     void withEveryInflation(long seed) throws IOException {
@@ -74,7 +73,6 @@ class GreedyRequestsIT {
     }
 
     /** When hoards follow each other, the first fills their pool, which hides what the pool forgets to count. */
-    @Tag("long")
     @TestFactory
     Stream<DynamicTest> eachHoardAlone() {
         var hoards = StateHoard.all(() -> node.topicId());

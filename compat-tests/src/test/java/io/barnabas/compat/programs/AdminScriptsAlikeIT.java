@@ -42,7 +42,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Runs our administrative scripts and Kafka's on generated input, and compares output, effect and exit code. The
  * cluster is Apache Kafka, which also has quotas and users. One of its two brokers is down.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 class AdminScriptsAlikeIT {
     private static final String LONG_TOPIC = "com.example.payments.orders.created.v1";

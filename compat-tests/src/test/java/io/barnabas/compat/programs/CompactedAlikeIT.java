@@ -36,7 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * by a Kafka broker that was killed during transactions. Kafka's tools and a Kafka broker must be able to read the logs
  * that Barnabas has compacted.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 class CompactedAlikeIT {
     private static final Map<String, String> SETTINGS =

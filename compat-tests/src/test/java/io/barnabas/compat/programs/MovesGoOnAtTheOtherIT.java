@@ -45,7 +45,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * <p>The products cannot share a metadata log, so the topic has another id on the other broker. As in {@link
  * KafkaReadsOurFilesIT}, that broker gets the partition's folders except for the topic id.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 class MovesGoOnAtTheOtherIT {
     private static final String TOPIC = "moved";
@@ -70,7 +70,6 @@ class MovesGoOnAtTheOtherIT {
         moveGoesOn(from, to, true);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({"BARNABAS, APACHE_KAFKA", "APACHE_KAFKA, BARNABAS"})
     void aMoveGoesOnAfterACleanStop(Product from, Product to) throws Exception {

@@ -43,7 +43,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Runs the same lines over SASL_SSL with Kafka's scripts at Kafka, with ours at Kafka, and with ours at Barnabas. The
  * output, the exit codes and the ACLs after each line must be the same.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(400)
 class SecurityScriptsAlikeIT {
     private static final String LISTENER = "USERS";

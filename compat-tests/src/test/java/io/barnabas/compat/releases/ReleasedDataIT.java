@@ -18,6 +18,7 @@ import io.barnabas.compat.cluster.Role;
 import io.barnabas.compat.mirror.TwoClusters;
 import io.barnabas.compat.programs.InThisJvm;
 import io.barnabas.compat.programs.Waiting;
+import io.barnabas.harness.RotationShare;
 import io.barnabas.storage.testing.RoomyFolder;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -94,9 +95,10 @@ class ReleasedDataIT {
         CANCELLED
     }
 
+    /** A CI run has every release, with the end that its commit chooses. */
     static Stream<Arguments> releasesAndEnds() {
-        return Stream.of(Released.values())
-                .flatMap(release -> Stream.of(End.values()).map(end -> Arguments.of(release, end)));
+        return Stream.of(Released.values()).flatMap(release -> RotationShare.sample(List.of(End.values()), 1).stream()
+                .map(end -> Arguments.of(release, end)));
     }
 
     @AfterEach

@@ -45,7 +45,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * Kafka Streams and Kafka Connect work exactly once with rights to their own topics, group and transactional ids, and
  * with none on the cluster. The test's own clients are a super user. {@code -Dproduct=APACHE_KAFKA} runs it with Kafka.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(600)
 class MinimalRightsIT {
     private static final String LISTENER = "USERS";

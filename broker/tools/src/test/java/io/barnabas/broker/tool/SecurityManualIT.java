@@ -183,6 +183,7 @@ class SecurityManualIT {
     }
 
     @Test
+    @Tag("long")
     void aRunningClusterIsSecuredWhileClientsWrite() throws Exception {
         var steps = blocks("secure-running.md");
         assertEquals(6, steps.size());
