@@ -63,7 +63,7 @@ final class SmallZstdFrame extends BlockInputStream {
             var content = frame.decoder.content();
             int count = frame.decoder
                     .context()
-                    .decompressByteArray(content.array(), 0, MAX_BLOCK_BYTES, source, 0, sizeBytes);
+                    .decompressByteArray(content.array(), content.arrayOffset(), MAX_BLOCK_BYTES, source, 0, sizeBytes);
             frame.unread = content.clear().limit(count);
             return frame;
         } catch (ZstdException e) {
