@@ -107,6 +107,7 @@ class DependencyRulesTest {
      * <li>{@code CompactionThreads}, {@code MoveThreads}: loops that wait. A simulation calls the compactor itself and
      * moves no logs
      * <li>{@code Parallel}: starts no thread for a single directory or log at a time
+     * <li>{@code PendingFiles}: random names of temporary files, which no caller sees
      * </ul>
      */
     @Test
@@ -116,7 +117,7 @@ class DependencyRulesTest {
                 .resideOutsideOfPackage("..storage.runtime..")
                 .and()
                 .haveNameNotMatching(
-                        ".*\\.(DescriptorShortage|LogStoreConfig(\\$.*)?|CompactionThreads|MoveThreads|Parallel)")
+                        ".*\\.(DescriptorShortage|LogStoreConfig(\\$.*)?|CompactionThreads|MoveThreads|Parallel|PendingFiles)")
                 .should()
                 .accessTargetWhere(new SystemAccess())
                 .check(CLASSES);

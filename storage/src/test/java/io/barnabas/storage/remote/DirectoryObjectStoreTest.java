@@ -1,0 +1,155 @@
+package io.barnabas.storage.remote;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+
+import io.barnabas.storage.file.Disk;
+import io.barnabas.storage.file.RealDisk;
+import io.barnabas.storage.file.SimulatedDisk;
+import io.barnabas.storage.remote.ObjectStore.StoredObject;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** What only a directory does. The broker's tests have the contract of all stores. */
+class DirectoryObjectStoreTest {
+    private static final byte[] CONTENT = {1, 2, 3};
+    private static final Path SIMULATED_ROOT = Path.of("/mnt/store");
+
+    private final Disk disk = new RealDisk();
+
+    @TempDir
+    Path root;
+
+    @Test
+    void putsCopiesAndDeletionsSurviveAPowerLoss() throws IOException {
+        for (int seed = 0; seed < 50; seed++) {
+            var simulated = new SimulatedDisk();
+            var store = new DirectoryObjectStore(simulated, SIMULATED_ROOT);
+            store.put("a/b/c", CONTENT);
+            store.put("a/gone/c", CONTENT);
+            store.copy("a/b/c", "d/e");
+            store.delete(List.of("a/gone/c"));
+
+            var after = new DirectoryObjectStore(simulated.crash(new Random(seed)), SIMULATED_ROOT);
+
+            assertEquals(List.of(new StoredObject("a/b/c", 3), new StoredObject("d/e", 3)), after.list("", ""));
+            assertArrayEquals(CONTENT, after.get("a/b/c", 3));
+            assertArrayEquals(CONTENT, after.get("d/e", 3));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "force", "rename"})
+    void aFailedPutLeavesNothing(String failing) throws IOException {
+        var simulated = new SimulatedDisk();
+        var store = new DirectoryObjectStore(simulated, SIMULATED_ROOT);
+        simulated.failWhen((operation, path) -> operation.equals(failing));
+
+        assertThrows(IOException.class, () -> store.put("a/b/c", CONTENT));
+
+        assertEquals(List.of(PendingFiles.FOLDER), simulated.list(SIMULATED_ROOT));
+        assertEquals(List.of(), simulated.list(SIMULATED_ROOT.resolve(PendingFiles.FOLDER)));
+    }
+
+    @Test
+    void leftoversOfAKilledBrokerAreHiddenAndRemoved() throws IOException {
+        var store = new DirectoryObjectStore(disk, root);
+        var pending = root.resolve(PendingFiles.FOLDER);
+        Files.setLastModifiedTime(Files.write(pending.resolve("old"), CONTENT), FileTime.fromMillis(0));
+        Files.write(pending.resolve("under-way"), CONTENT);
+        Files.createDirectories(root.resolve("empty/folder"));
+
+        store.put("a", CONTENT);
+
+        assertEquals(List.of(new StoredObject("a", 3)), store.list("", ""));
+        assertEquals(List.of("under-way"), disk.list(pending));
+        assertEquals(List.of(PendingFiles.FOLDER, "a"), disk.list(root));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVanishedRootIsNoEmptyStore(boolean mountPointStays) throws IOException {
+        var directory = root.resolve("store");
+        var store = new DirectoryObjectStore(disk, directory);
+        store.put("a/b", CONTENT);
+        disk.deleteRecursively(directory);
+        if (mountPointStays) {
+            Files.createDirectory(directory);
+        }
+
+        for (var call : List.<Executable>of(
+                () -> store.get("a/b", 3),
+                () -> store.put("a/c", CONTENT),
+                () -> store.copy("a/b", "a/c"),
+                () -> store.list("a/", ""),
+                () -> store.delete(List.of("a/b")))) {
+            var message = assertThrowsExactly(IOException.class, call).getMessage();
+            assertTrue(message.contains("has vanished"), message);
+        }
+        assertEquals(mountPointStays, Files.exists(directory));
+        assertFalse(Files.exists(directory.resolve("a")));
+    }
+
+    @Test
+    void aDirectoryThatCannotBeCreatedFailsOnlyTheCalls() throws IOException {
+        var obstacle = Files.write(root.resolve("file"), CONTENT);
+        var store = new DirectoryObjectStore(disk, obstacle.resolve("store"));
+        var failure = assertThrowsExactly(IOException.class, () -> store.get("a", 3));
+        assertTrue(failure.getMessage().contains("remote.store.url"), failure.getMessage());
+
+        Files.delete(obstacle);
+        store.put("a", CONTENT);
+
+        assertArrayEquals(CONTENT, store.get("a", 3));
+    }
+
+    @Test
+    void noKeyNamesATemporaryFile() {
+        var store = new DirectoryObjectStore(disk, root);
+        assertThrowsExactly(IOException.class, () -> store.put(PendingFiles.FOLDER + "/a", CONTENT));
+        assertThrowsExactly(IOException.class, () -> store.list(PendingFiles.FOLDER + "/", ""));
+    }
+
+    @Test
+    void brokersCreateAndRemoveTheSameFolders() throws Exception {
+        var brokers = new ArrayList<Callable<Void>>();
+        for (var key : List.of("a/b/1", "a/b/2", "a/c/3")) {
+            var store = new DirectoryObjectStore(disk, root);
+            brokers.add(() -> {
+                for (int i = 0; i < 30; i++) {
+                    store.put(key, CONTENT);
+                    assertTrue(store.list("a/", "").contains(new StoredObject(key, 3)));
+                    store.delete(List.of(key));
+                }
+                return null;
+            });
+        }
+        var threads = Executors.newCachedThreadPool();
+        try {
+            for (var broker : threads.invokeAll(brokers)) {
+                broker.get();
+            }
+        } finally {
+            threads.shutdown();
+        }
+
+        assertEquals(List.of(PendingFiles.FOLDER), disk.list(root));
+    }
+}
