@@ -119,6 +119,7 @@ public final class BrokerConfig {
             warnings.add(
                     "broker.heartbeat.interval.ms is more than half of broker.session.timeout.ms, so the controller may fence brokers that are alive.");
         }
+        TieringChecks.warning(this).ifPresent(warnings::add);
         warnings.addAll(unresolved);
         warnings.addAll(SecurityWarnings.of(this));
         return warnings;

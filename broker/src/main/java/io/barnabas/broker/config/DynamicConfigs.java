@@ -209,8 +209,7 @@ public final class DynamicConfigs {
                 checkThreads(key, current.intValue(key), next.intValue(key));
             }
             checkCleanerThreads(current.intValue(CLEANER_THREADS), next.intValue(CLEANER_THREADS));
-            checkLocalRetention(next, "log.local.retention.ms", "retention.ms", "log.retention.ms");
-            checkLocalRetention(next, "log.local.retention.bytes", "retention.bytes", "log.retention.bytes");
+            TieringChecks.checkDefaults(next);
             return Optional.empty();
         } catch (ConfigException e) {
             return Optional.of(e.getMessage());
@@ -247,23 +246,6 @@ public final class DynamicConfigs {
         if (next > now * 2) {
             throw new ConfigException(
                     "Log cleaner threads cannot be increased to more than double the current value " + now);
-        }
-    }
-
-    /** The local retention of a tiered log may not exceed its total retention; -2 means the total retention. */
-    private static void checkLocalRetention(BrokerConfig next, String localKey, String topicKey, String wholeKey) {
-        long whole = (Long) TopicConfigs.value(topicKey, next, Map.of());
-        long local = (Long) next.value(localKey);
-        if (whole == -1 || local == -2) {
-            return;
-        }
-        if (local == -1) {
-            throw new ConfigException(
-                    localKey, local, "Value must not be -1 as " + wholeKey + " value is set as " + whole + ".");
-        }
-        if (local > whole) {
-            throw new ConfigException(
-                    localKey, local, "Value must not be more than " + wholeKey + " property value: " + whole);
         }
     }
 }

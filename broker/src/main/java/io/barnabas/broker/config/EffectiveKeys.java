@@ -70,6 +70,7 @@ public final class EffectiveKeys {
             "errors.deadletterqueue.topic.name.prefix",
             "fast.failover.enable",
             "fetch.max.bytes",
+            "follower.fetch.last.tiered.offset.enable",
             "group.consumer.assignment.interval.ms",
             "group.consumer.assignors",
             "group.consumer.heartbeat.interval.ms",
@@ -155,9 +156,13 @@ public final class EffectiveKeys {
             "log.index.interval.bytes",
             "log.index.size.max.bytes",
             "log.initial.task.delay.ms",
+            "log.local.retention.bytes",
+            "log.local.retention.ms",
             "log.message.timestamp.after.max.ms",
             "log.message.timestamp.before.max.ms",
             "log.message.timestamp.type",
+            "log.remote.copy.lag.bytes",
+            "log.remote.copy.lag.ms",
             "log.retention.bytes",
             "log.retention.check.interval.ms",
             "log.retention.hours",
@@ -204,6 +209,28 @@ public final class EffectiveKeys {
             "producer.id.expiration.ms",
             "quota.window.num",
             "quota.window.size.seconds",
+            "remote.backup.interval.ms",
+            "remote.delete.delay.ms",
+            "remote.list.offsets.request.timeout.ms",
+            "remote.log.manager.copier.thread.pool.size",
+            "remote.log.manager.copy.max.bytes.per.second",
+            "remote.log.manager.expiration.thread.pool.size",
+            "remote.log.manager.fetch.max.bytes.per.second",
+            "remote.log.manager.follower.thread.pool.size",
+            "remote.log.manager.task.interval.ms",
+            "remote.log.manager.task.retry.backoff.max.ms",
+            "remote.log.manager.task.retry.backoff.ms",
+            "remote.log.reader.threads",
+            "remote.store.access.key",
+            "remote.store.cache.bytes",
+            "remote.store.credentials",
+            "remote.store.endpoint",
+            "remote.store.region",
+            "remote.store.secret.key",
+            "remote.store.timeout.ms",
+            "remote.store.url",
+            "remote.sweep.delay.ms",
+            "remote.upload.interval.ms",
             "replica.fetch.backoff.ms",
             "replica.fetch.max.bytes",
             "replica.fetch.min.bytes",
@@ -321,10 +348,6 @@ public final class EffectiveKeys {
             "leader.replication.throttled.rate",
             "replica.alter.log.dirs.io.max.bytes.per.second");
 
-    /**
-     * The effective topic keys. They include {@code remote.storage.enable}, because the broker refuses to set it to
-     * true.
-     */
     public static final Set<String> TOPIC = Set.of(
             "cleanup.policy",
             "compression.gzip.level",
@@ -341,6 +364,8 @@ public final class EffectiveKeys {
             "index.interval.bytes",
             "internal.segment.bytes",
             "leader.replication.throttled.replicas",
+            "local.retention.bytes",
+            "local.retention.ms",
             "max.compaction.lag.ms",
             "max.decompressed.message.bytes",
             "max.message.bytes",
@@ -350,6 +375,10 @@ public final class EffectiveKeys {
             "min.cleanable.dirty.ratio",
             "min.compaction.lag.ms",
             "min.insync.replicas",
+            "remote.copy.lag.bytes",
+            "remote.copy.lag.ms",
+            "remote.log.copy.disable",
+            "remote.log.delete.on.disable",
             "remote.storage.enable",
             "retention.bytes",
             "retention.ms",
@@ -373,7 +402,11 @@ public final class EffectiveKeys {
             "num.io.threads",
             "num.network.threads",
             "num.replica.fetchers",
-            "principal.builder.class");
+            "principal.builder.class",
+            "remote.log.manager.copier.thread.pool.size",
+            "remote.log.manager.expiration.thread.pool.size",
+            "remote.log.manager.follower.thread.pool.size",
+            "remote.log.reader.threads");
 
     /** Besides those of TLS, these keys can be changed for one listener. */
     private static final Set<String> LIMITS_OF_LISTENER = Set.of("max.connection.creation.rate", "max.connections");

@@ -102,13 +102,7 @@ public final class TopicConfigs {
             throw new ConfigException("conflict topic config setting min.compaction.lag.ms (" + leastMs
                     + ") > max.compaction.lag.ms (" + mostMs + ")");
         }
-        if ((Boolean) value("remote.storage.enable", broker, overrides)) {
-            throw new ConfigException("Tiered Storage functionality is disabled in the broker. "
-                    + "Topic cannot be configured with remote log storage.");
-        }
-        if (Boolean.parseBoolean(existing.getOrDefault("remote.storage.enable", "false"))) {
-            throw new ConfigException("It is invalid to disable remote storage without deleting remote data.");
-        }
+        TieringChecks.checkTopic(broker, existing, overrides);
     }
 
     /**

@@ -55,15 +55,19 @@ public enum InternalTopic {
     }
 
     /**
-     * Returns the configs of any topic as they count. Share state knows neither retention nor compaction, which could
-     * delete a snapshot that is still needed.
+     * Returns the configs of any topic as they count. No internal topic is tiered, because a coordinator loads it from
+     * the disk. Share state knows neither retention nor compaction, which could delete a snapshot that is still needed.
      */
     public static Map<String, String> inEffect(String topic, Map<String, String> own) {
-        if (!SHARE_STATE.topicName.equals(topic)) {
+        var internal = named(topic);
+        if (internal == null) {
             return own;
         }
         var configs = new TreeMap<>(own);
-        configs.putAll(Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
+        configs.remove("remote.storage.enable");
+        if (internal == SHARE_STATE) {
+            configs.putAll(Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
+        }
         return configs;
     }
 

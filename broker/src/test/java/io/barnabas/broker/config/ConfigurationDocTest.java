@@ -28,8 +28,10 @@ class ConfigurationDocTest {
             new Subject("share groups", "group.share.assignors share.fetch.purgatory.purge.interval.requests"),
             new Subject("assignors of streams groups", "group.streams.assignors"),
             new Subject(
-                    "tiered storage",
-                    "remote.* log.local.retention.* log.remote.* follower.fetch.last.tiered.offset.enable"),
+                    "Kafka's plugins, caches and queues for tiered storage",
+                    "remote.log.storage.* remote.log.metadata.* remote.log.index.* remote.fetch.max.wait.ms"
+                            + " remote.log.manager.copy.quota.* remote.log.manager.fetch.quota.*"
+                            + " remote.log.manager.thread.pool.size remote.log.reader.max.pending.tasks"),
             new Subject("metric reporters", "kafka.metrics.* metric.reporters metrics.*"),
             new Subject(
                     "threads and queues",

@@ -51,7 +51,6 @@ class TopicConfigsTest {
             compression.type | rar | Invalid value rar for configuration compression.type: String must be one of: uncompressed, zstd, lz4, snappy, gzip, producer
             compression.gzip.level | 0 | Invalid value 0 for configuration compression.gzip.level: Value must be between 1 and 9 or equal to -1
             min.cleanable.dirty.ratio | 1.5 | Invalid value 1.5 for configuration min.cleanable.dirty.ratio: Value must be no more than 1
-            remote.storage.enable | true | Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.
             """)
     void errorsAreTheSameAsKafkas(String key, String value, String sentence) {
         assertEquals(Optional.of(sentence), TopicConfigs.refusal(broker(), Map.of(), Map.of(key, value)));

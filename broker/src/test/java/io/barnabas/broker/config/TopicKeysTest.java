@@ -80,7 +80,17 @@ class TopicKeysTest {
                     "min.compaction.lag.ms",
                     List.of("CompactionPlanTest#recordsYoungerThanTheMinimumLagAreNotCompacted")),
             entry("min.insync.replicas", List.of("ProduceScenarios#produce-min-isr")),
-            entry("remote.storage.enable", List.of("TopicConfigsTest#errorsAreTheSameAsKafkas")),
+            entry("local.retention.bytes", List.of("TieringFactsTest#theSameTopicConfigsAreRefusedWithTheSameMessage")),
+            entry("local.retention.ms", List.of("TieringFactsTest#theSameTopicConfigsAreRefusedWithTheSameMessage")),
+            entry("remote.copy.lag.bytes", List.of("TieringFactsTest#theSameTopicConfigsAreRefusedWithTheSameMessage")),
+            entry("remote.copy.lag.ms", List.of("TieringFactsTest#theSameTopicConfigsAreRefusedWithTheSameMessage")),
+            entry(
+                    "remote.log.copy.disable",
+                    List.of("TieringFactsTest#theSameTopicConfigsAreRefusedWithTheSameMessage")),
+            entry(
+                    "remote.log.delete.on.disable",
+                    List.of("TieringFactsTest#theSameTopicConfigsAreRefusedWithTheSameMessage")),
+            entry("remote.storage.enable", List.of("TieringFactsTest#theSameTopicConfigsAreRefusedWithTheSameMessage")),
             entry("retention.bytes", List.of("RetentionTest#bySize")),
             entry("retention.ms", List.of("RetentionTest#byTime")),
             entry("segment.bytes", List.of("PartitionLogTest#segmentsRollBySizeAndReadsCrossThem")),
@@ -89,15 +99,7 @@ class TopicKeysTest {
             entry("segment.ms", List.of("LogSettingsTest#anOldSegmentIsRolled")),
             entry("unclean.leader.election.enable", List.of("PartitionsDeciderTest#aTopicMayAllowUncleanElections")));
 
-    /** Keys for features that are not supported yet, or that are refused (remote.*, local.*). */
-    private static final List<String> WITHOUT_EFFECT = List.of(
-            "local.retention.bytes",
-            "local.retention.ms",
-            "preallocate",
-            "remote.copy.lag.bytes",
-            "remote.copy.lag.ms",
-            "remote.log.copy.disable",
-            "remote.log.delete.on.disable");
+    private static final List<String> WITHOUT_EFFECT = List.of("preallocate");
 
     @Test
     void everyTopicKeyHasATestOrIsListedAsWithoutEffect() {

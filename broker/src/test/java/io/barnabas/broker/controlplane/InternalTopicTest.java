@@ -28,6 +28,16 @@ class InternalTopicTest {
         assertEquals(own, InternalTopic.inEffect("other", own));
     }
 
+    @Test
+    void noInternalTopicIsTiered() {
+        var own = Map.of("remote.storage.enable", "true");
+
+        for (var topic : InternalTopic.values()) {
+            assertFalse(InternalTopic.inEffect(topic.topicName(), own).containsKey("remote.storage.enable"));
+        }
+        assertEquals(own, InternalTopic.inEffect("other", own));
+    }
+
     @ParameterizedTest
     @CsvSource({"1, , , 1, 1", "2, , , 2, 1", "3, , , 3, 2", "5, , , 3, 2", "1, 3, , 3, 2", "2, , 2, 2, 2"})
     void withoutItsOwnKeyShareStateGetsNoMoreReplicasThanOffsets(

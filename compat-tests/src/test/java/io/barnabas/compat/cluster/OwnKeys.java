@@ -33,15 +33,30 @@ public final class OwnKeys {
             "logging.format",
             "metadata.history.abandon",
             "mirror.source.config",
+            "remote.backup.interval.ms",
+            "remote.delete.delay.ms",
+            "remote.store.access.key",
+            "remote.store.cache.bytes",
+            "remote.store.credentials",
+            "remote.store.endpoint",
+            "remote.store.region",
+            "remote.store.secret.key",
+            "remote.store.timeout.ms",
+            "remote.store.url",
+            "remote.sweep.delay.ms",
+            "remote.upload.interval.ms",
             "super.users",
             "telemetry.otlp.endpoint");
+
+    /** Follows Kafka's sentences when a cluster without tiered storage refuses a topic. */
+    public static final String HINT_AT_STORE = " Set remote.store.url on every node, also on the controllers.";
 
     private static final Pattern LINE = Pattern.compile("(?m)^ *(" + String.join("|", NAMES) + ") ?=.*\\n?");
 
     private OwnKeys() {}
 
-    /** Returns a text without the lines about these keys. */
+    /** Returns a text without the lines and hints about these keys. */
     public static String strip(String text) {
-        return LINE.matcher(text).replaceAll("");
+        return LINE.matcher(text).replaceAll("").replace(HINT_AT_STORE, "");
     }
 }

@@ -64,6 +64,10 @@ class DynamicConfigFactsTest {
             "num.recovery.threads.per.data.dir",
             "num.replica.fetchers",
             "producer.id.expiration.ms",
+            "remote.log.manager.copier.thread.pool.size",
+            "remote.log.manager.expiration.thread.pool.size",
+            "remote.log.manager.follower.thread.pool.size",
+            "remote.log.reader.threads",
             "transaction.partition.verification.enable");
 
     private static final List<String> TEXTS = List.of(

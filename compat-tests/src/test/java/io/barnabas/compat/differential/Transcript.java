@@ -129,6 +129,10 @@ public final class Transcript {
                 // After Kafka's sentence, Barnabas names the limit.
                 masked.put("errorMessage", masked.get("errorMessage").asText().replaceFirst(" It asks for .*", ""));
             }
+            if (masked.path("errorMessage").asText().contains(OwnKeys.HINT_AT_STORE)) {
+                masked.put(
+                        "errorMessage", OwnKeys.strip(masked.get("errorMessage").asText()));
+            }
             return masked;
         }
         if (node instanceof ArrayNode array) {

@@ -15,6 +15,7 @@ import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.controller.decision.TopicNames;
 import io.barnabas.metadata.controller.limits.RequesterScope;
 import io.barnabas.metadata.controller.limits.SettingsRoom;
+import io.barnabas.metadata.image.BarnabasVersion;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
 import io.barnabas.metadata.image.MetadataImage;
 import io.barnabas.metadata.image.PartitionImage;
@@ -344,6 +345,13 @@ final class ConfigsDecider {
         if (refusal.isPresent()) {
             return refusal.get();
         }
+        if (type == ResourceType.TOPIC
+                && isTiered(proposed)
+                && !isTiered(existing)
+                && !BarnabasVersion.TYPED_RECORDS.isEnabled(image)) {
+            return Refusal.invalidConfig("Tiered storage requires " + BarnabasVersion.FEATURE + " 1."
+                    + " Upgrade every node, then raise the level with: barnabas cluster upgrade");
+        }
         if (isNew) {
             return null;
         }
@@ -359,6 +367,11 @@ final class ConfigsDecider {
             }
         }
         return null;
+    }
+
+    private static boolean isTiered(Map<String, String> topicConfigs) {
+        return Boolean.parseBoolean(
+                topicConfigs.getOrDefault("remote.storage.enable", "false").trim());
     }
 
     private static Refusal nameRefusal(ResourceType type, String name) {

@@ -2,6 +2,7 @@ package io.barnabas.metadata.controller;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -309,6 +310,18 @@ class ConfigsDeciderTest {
             assertEquals(List.of(1), partitions.get(1).isr());
             assertEquals(List.of(), partitions.get(1).elr());
         }
+    }
+
+    @Test
+    void tieringNeedsTheFeatureLevel() {
+        var tiered = Map.of("remote.storage.enable", " TRUE");
+
+        var refusal = deciders.configs.set(image, "new", tiered).refusal();
+
+        assertEquals(ErrorCode.INVALID_CONFIG, refusal.error());
+        assertTrue(refusal.message().endsWith("barnabas cluster upgrade"), refusal.message());
+        var raised = image.apply(Deciders.level("barnabas.version", 1));
+        assertNull(deciders.configs.set(raised, "new", tiered).refusal());
     }
 
     /** The controller has one thread for the whole cluster. A slow merge would hold it up for minutes. */

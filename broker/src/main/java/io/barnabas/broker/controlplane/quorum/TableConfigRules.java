@@ -14,7 +14,9 @@ import io.barnabas.broker.config.ConfigTable;
 import io.barnabas.broker.config.ConfigType;
 import io.barnabas.broker.config.DynamicConfigs;
 import io.barnabas.broker.config.GroupConfigs;
+import io.barnabas.broker.config.TieringChecks;
 import io.barnabas.broker.config.TopicConfigs;
+import io.barnabas.broker.controlplane.InternalTopic;
 import io.barnabas.metadata.controller.ConfigRules;
 import io.barnabas.metadata.controller.decision.Refusal;
 import io.barnabas.metadata.image.ConfigsImage.ResourceType;
@@ -42,7 +44,7 @@ public final class TableConfigRules implements ConfigRules {
             }
         });
         return switch (type) {
-            case TOPIC -> TopicConfigs.refusal(config, existing, proposed).map(TableConfigRules::invalidConfig);
+            case TOPIC -> topicRefusal(name, existing, proposed).map(TableConfigRules::invalidConfig);
             case GROUP -> GroupConfigs.refusal(config, proposed).map(TableConfigRules::invalidConfig);
             case CLIENT_METRICS ->
                 Optional.ofNullable(ClientMetricsConfigs.refusal(name, proposed))
@@ -51,6 +53,13 @@ public final class TableConfigRules implements ConfigRules {
             // The broker that received the request has already checked these configs.
             case BROKER, BROKER_LOGGER -> Optional.empty();
         };
+    }
+
+    private Optional<String> topicRefusal(String name, Map<String, String> existing, Map<String, String> proposed) {
+        var refusal = TopicConfigs.refusal(config, existing, proposed);
+        return InternalTopic.named(name) == null
+                ? refusal
+                : refusal.or(() -> TieringChecks.refusalOfInternalTopic(config, proposed));
     }
 
     private static Refusal invalidConfig(String message) {

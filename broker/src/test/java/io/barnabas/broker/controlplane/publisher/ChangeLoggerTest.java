@@ -20,22 +20,19 @@ class ChangeLoggerTest {
                 warnings(MetadataImage.EMPTY, IDLE));
         assertEquals(List.of(), warnings(IDLE, with(IDLE, "t", "retention.ms", "5")));
         assertEquals(List.of(), warnings(IDLE, with(IDLE, "t", "preallocate", "true")));
-        var other = with(IDLE, "t", "local.retention.ms", "7");
         assertEquals(
-                List.of(
-                        "The configuration local.retention.ms=8 of topic t is accepted but has no effect in this version."),
-                warnings(other, with(other, "t", "local.retention.ms", "8")));
+                List.of("The configuration preallocate=TRUE of topic t is accepted but has no effect in this version."),
+                warnings(IDLE, with(IDLE, "t", "preallocate", "TRUE")));
     }
 
     @Test
     void topicsWithTheSameValueShareALine() {
         assertEquals(
                 List.of(
-                        "The configuration local.retention.ms=7 of topic u is accepted but has no effect in this version.",
+                        "The configuration preallocate=TRUE of topic v is accepted but has no effect in this version.",
                         "The configuration preallocate=true of topic t and 1 more is accepted but has no effect in this version."),
                 warnings(
-                        MetadataImage.EMPTY,
-                        with(with(IDLE, "u", "preallocate", "true"), "u", "local.retention.ms", "7")));
+                        MetadataImage.EMPTY, with(with(IDLE, "u", "preallocate", "true"), "v", "preallocate", "TRUE")));
     }
 
     @Test
