@@ -28,6 +28,7 @@ import io.barnabas.broker.controlplane.publisher.MetadataHeapUse;
 import io.barnabas.broker.controlplane.quorum.NodeIdentity;
 import io.barnabas.broker.network.ConnectionLimits;
 import io.barnabas.broker.network.Descriptors;
+import io.barnabas.broker.objectstore.ObjectStores;
 import io.barnabas.broker.telemetry.JmxThread;
 import io.barnabas.broker.telemetry.Telemetry;
 import io.barnabas.metadata.controller.limits.PartitionHeap;
@@ -252,11 +253,12 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** @throws ConfigException if the configuration has security settings that Barnabas cannot enforce */
+    /** @throws ConfigException for security settings that Barnabas cannot enforce, or a store that it cannot open */
     public static void refuseUnsupported(BrokerConfig config) {
         SecurityRefusals.of(config).ifPresent(reason -> {
             throw new ConfigException(reason);
         });
+        ObjectStores.check(config);
     }
 
     private void onFatalDiskFailure() {

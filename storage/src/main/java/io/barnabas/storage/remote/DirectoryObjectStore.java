@@ -183,12 +183,21 @@ public final class DirectoryObjectStore implements ObjectStore {
         try {
             return disk.open(file);
         } catch (FileSystemException e) {
-            if (e instanceof NoSuchFileException || disk.isDirectory(file)) {
+            if (e instanceof NoSuchFileException || disk.isDirectory(file) || isBelowAnObject(file)) {
                 requireRoot();
                 throw new NoSuchObjectException(key);
             }
             throw e;
         }
+    }
+
+    private boolean isBelowAnObject(Path file) {
+        for (var folder = file.getParent(); !folder.equals(root); folder = folder.getParent()) {
+            if (disk.exists(folder) && !disk.isDirectory(folder)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Void store(Path target, Content content) throws IOException {

@@ -1,0 +1,124 @@
+package io.barnabas.broker.objectstore;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+import io.barnabas.broker.config.BrokerConfig;
+import io.barnabas.broker.config.ConfigException;
+
+import static io.barnabas.broker.objectstore.StoreKeys.ACCESS_KEY;
+import static io.barnabas.broker.objectstore.StoreKeys.CREDENTIALS;
+import static io.barnabas.broker.objectstore.StoreKeys.SECRET_KEY;
+
+/** The one place from which the credentials for a bucket come. */
+public sealed interface CredentialSource {
+    /** What an operator has to correct if the server does not know the access key. */
+    default String originOfAccessKey() {
+        return "the source that " + CREDENTIALS + " names";
+    }
+
+    default String originOfSecretKey() {
+        return originOfAccessKey();
+    }
+
+    /** Keys from the configuration or from the environment. */
+    record FixedKeys(
+            String accessKey,
+            String secretKey,
+            Optional<String> sessionToken,
+            String originOfAccessKey,
+            String originOfSecretKey)
+            implements CredentialSource {
+        @Override
+        public String toString() {
+            return originOfAccessKey;
+        }
+    }
+
+    /** A profile in {@code ~/.aws}. */
+    record NamedProfile(String name) implements CredentialSource {}
+
+    /** @param tokenService empty for Amazon's in the region of the bucket */
+    record WebIdentity(String role, Path tokenFile, String sessionName, Optional<URI> tokenService)
+            implements CredentialSource {}
+
+    /** The agent of ECS or of EKS Pod Identity. */
+    record ContainerAgent() implements CredentialSource {}
+
+    /** The metadata service of EC2. */
+    record InstanceRole() implements CredentialSource {}
+
+    /** @throws ConfigException if no source is named, or the named one lacks something. It quotes no value */
+    static CredentialSource of(BrokerConfig config, Map<String, String> environment) {
+        var choices = "keys, environment, profile, profile:NAME, web-identity, container or instance";
+        var accessKey = StoreKeys.read(config, ACCESS_KEY);
+        var secretKey = StoreKeys.read(config, SECRET_KEY);
+        boolean hasKey = accessKey.isPresent() || secretKey.isPresent();
+        var written = StoreKeys.read(config, CREDENTIALS).orElse(hasKey ? "keys" : "");
+        var profile = written.split(":", 2);
+        var source =
+                switch (written.toLowerCase(Locale.ROOT).replaceFirst("^profile\\s*:.+", "profile")) {
+                    case "" ->
+                        throw new ConfigException("A bucket needs credentials. Set " + ACCESS_KEY + " and " + SECRET_KEY
+                                + ", or set " + CREDENTIALS + " to one of " + choices + ".");
+                    case "keys" -> fromConfig(accessKey, secretKey);
+                    case "environment" -> fromEnvironment(environment);
+                    case "profile" -> new NamedProfile(profile.length == 1 ? "default" : profile[1].strip());
+                    case "web-identity" -> webIdentity(environment);
+                    case "container" -> containerAgent(environment);
+                    case "instance" -> new InstanceRole();
+                    default -> throw new ConfigException(CREDENTIALS + " must be one of " + choices + ".");
+                };
+        if (hasKey && !written.equalsIgnoreCase("keys")) {
+            throw new ConfigException(CREDENTIALS + " names another source than keys, so " + ACCESS_KEY + " and "
+                    + SECRET_KEY + " would not be used. Remove either.");
+        }
+        return source;
+    }
+
+    private static CredentialSource fromConfig(Optional<String> accessKey, Optional<String> secretKey) {
+        if (accessKey.isEmpty() || secretKey.isEmpty()) {
+            throw new ConfigException(
+                    "The credentials of the bucket lack " + (accessKey.isEmpty() ? ACCESS_KEY : SECRET_KEY) + ".");
+        }
+        return new FixedKeys(accessKey.get(), secretKey.get(), Optional.empty(), ACCESS_KEY, SECRET_KEY);
+    }
+
+    private static CredentialSource fromEnvironment(Map<String, String> environment) {
+        return new FixedKeys(
+                required(environment, "AWS_ACCESS_KEY_ID"),
+                required(environment, "AWS_SECRET_ACCESS_KEY"),
+                variable(environment, "AWS_SESSION_TOKEN"),
+                "the variable AWS_ACCESS_KEY_ID",
+                "the variable AWS_SECRET_ACCESS_KEY");
+    }
+
+    private static CredentialSource webIdentity(Map<String, String> environment) {
+        var service = "AWS_ENDPOINT_URL_STS";
+        return new WebIdentity(
+                required(environment, "AWS_ROLE_ARN"),
+                Path.of(required(environment, "AWS_WEB_IDENTITY_TOKEN_FILE")),
+                variable(environment, "AWS_ROLE_SESSION_NAME").orElse("barnabas"),
+                variable(environment, service).map(text -> S3Settings.parseEndpoint(service, text)));
+    }
+
+    private static CredentialSource containerAgent(Map<String, String> environment) {
+        if (variable(environment, "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI").isEmpty()) {
+            required(environment, "AWS_CONTAINER_CREDENTIALS_FULL_URI");
+        }
+        return new ContainerAgent();
+    }
+
+    private static String required(Map<String, String> environment, String name) {
+        return variable(environment, name)
+                .orElseThrow(() -> new ConfigException("The source that " + CREDENTIALS + " names needs the variable "
+                        + name + ", which is not set."));
+    }
+
+    private static Optional<String> variable(Map<String, String> environment, String name) {
+        return Optional.ofNullable(environment.get(name)).map(String::strip).filter(text -> !text.isEmpty());
+    }
+}

@@ -1,0 +1,10 @@
+package io.barnabas.broker.objectstore;
+
+import java.util.Map;
+
+class DirectoryContractTest extends ObjectStoreContract {
+    @Override
+    Map<String, String> settings(String prefix) {
+        return Map.of(StoreKeys.URL, directory.resolve(prefix).toUri().toString());
+    }
+}
